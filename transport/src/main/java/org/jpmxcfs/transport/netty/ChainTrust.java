@@ -69,7 +69,7 @@ final class ChainTrust implements X509TrustManager {
             return Optional.empty();
         }
         return Optional.of(
-                "certificate of %s is valid from %s to %s, and here it is %s: set the clocks right; a restart of that node renews it"
+                "certificate of %s is valid from %s to %s, but the time on this node is %s: set the clocks right; a restart of that node renews its certificate"
                         .formatted(Certificates.commonName(certificate), begin, end, now));
     }
 
@@ -77,7 +77,7 @@ final class ChainTrust implements X509TrustManager {
         X509Certificate issuer = authority.apply(chain);
         if (issuer == null || !Certificates.isIssuedBy(chain[0], issuer)) {
             throw new CertificateException(
-                    "certificate of %s is not from the authority of this cluster: another cluster?"
+                    "certificate of %s was not issued by the CA of this cluster: does that node belong to another cluster?"
                             .formatted(Certificates.commonName(chain[0])));
         }
     }

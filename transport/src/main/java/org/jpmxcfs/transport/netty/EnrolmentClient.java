@@ -52,7 +52,7 @@ public final class EnrolmentClient {
         }
         String place = LinkText.address(address);
         if (address.isUnresolved()) {
-            throw new IOException(place + ": no name service knows this host");
+            throw new IOException(place + ": the host name cannot be resolved");
         }
         // Before connecting: it takes time, and the member closes silent connections soon.
         ChainTrust trust = ChainTrust.byFingerprint(authorityFingerprint);
@@ -103,14 +103,15 @@ public final class EnrolmentClient {
     private static Frame frame(DataInputStream in) throws IOException {
         int length = Integer.reverseBytes(in.readInt());
         if (length < FrameCodec.FRAME_BYTES_MIN || length > FrameCodec.ENROLLED_BYTES_MAX) {
-            throw new IOException("it answered with a frame of " + length + " bytes");
+            throw new IOException(
+                    "the other node sent an answer with an invalid length of " + length + " bytes");
         }
         byte[] bytes = new byte[length];
         in.readFully(bytes);
         try {
             return FrameCodec.decode(ByteBuffer.wrap(bytes));
         } catch (MalformedException e) {
-            throw new IOException("it answered nonsense: " + e.getMessage(), e);
+            throw new IOException("the other node sent an invalid answer: " + e.getMessage(), e);
         }
     }
 
@@ -120,9 +121,10 @@ public final class EnrolmentClient {
         }
         if (frame instanceof Frame.Refused refused) {
             throw new IOException(
-                    "it refused: " + RareWarnings.oneLine(Names.toText(refused.text())));
+                    "the other node refused: "
+                            + RareWarnings.oneLine(Names.toText(refused.text())));
         }
-        throw new IOException("it answered something else");
+        throw new IOException("the other node sent an unexpected kind of answer");
     }
 
     static String reason(IOException e, boolean wasConnected) {
@@ -138,10 +140,12 @@ public final class EnrolmentClient {
                     .formatted(e.getMessage());
         }
         if (e instanceof EOFException || e instanceof SocketException) {
-            return "it closed the connection without an answer; try it again when 'jpmxcfs health' there says OK";
+            return "the other node closed the connection without an answer; try it again when 'jpmxcfs health' there says OK";
         }
         if (e instanceof SSLException) {
-            return "no " + Tls.PROTOCOL + " there; is this the port of jpmxcfs?";
+            return "the other side does not speak "
+                    + Tls.PROTOCOL
+                    + "; is this the port of jpmxcfs?";
         }
         return RareWarnings.oneLine(String.valueOf(e.getMessage()));
     }

@@ -186,15 +186,18 @@ final class FrameCodec {
             }
             int sum = source.getInt();
             if (sum != MessageCodec.crcOf(source, source.position(), source.limit())) {
-                throw new MalformedException("frame with a wrong checksum");
+                throw new MalformedException("received a network frame with a wrong checksum");
             }
             Frame frame = decodeKind(kind, source);
             if (source.hasRemaining()) {
-                throw new MalformedException(source.remaining() + " bytes follow the frame");
+                throw new MalformedException(
+                        "received a network frame with "
+                                + source.remaining()
+                                + " extra bytes at its end");
             }
             return frame;
         } catch (BufferUnderflowException e) {
-            throw new MalformedException("frame ends too early", e);
+            throw new MalformedException("received an incomplete network frame", e);
         }
     }
 
@@ -207,18 +210,20 @@ final class FrameCodec {
             case PONG -> new Frame.Pong(in.getLong());
             case VALUE -> value(in);
             case ENROLLED -> new Frame.Enrolled(bytes(EnrolmentService.ANSWER_BYTES_MAX, in));
-            default -> throw new MalformedException("frame of unknown kind " + kind);
+            default ->
+                    throw new MalformedException(
+                            "received a network frame of unknown kind " + kind);
         };
     }
 
     private static Frame greeting(byte kind, ByteBuffer in) throws MalformedException {
         if (in.getLong() != MAGIC) {
-            throw new MalformedException("the other side is no jpmxcfs");
+            throw new MalformedException("the other side is not jpmxcfs");
         }
         int version = Short.toUnsignedInt(in.getShort());
         if (version != VERSION) {
             throw new MalformedException(
-                    "protocol version %d is not %d; install the same jpmxcfs on all nodes"
+                    "the other node uses protocol version %d, and this node version %d; install the same jpmxcfs on all nodes"
                             .formatted(version, VERSION));
         }
         return kind == HELLO
@@ -234,7 +239,7 @@ final class FrameCodec {
         long incarnation = in.getLong();
         int port = in.getInt();
         if (nodeId == 0 || name.isEmpty() || name.length() > Limits.LOG_NAME_BYTES_MAX) {
-            throw new MalformedException("node id 0, or no name");
+            throw new MalformedException("the other node sent node id 0 or an empty node name");
         }
         if (port < 1 || port > PORT_MAX) {
             throw new MalformedException("port " + port);
@@ -253,7 +258,7 @@ final class FrameCodec {
     private static Frame value(ByteBuffer in) throws MalformedException {
         byte[] key = bytes(KEY_BYTES_MAX, in);
         if (key.length == 0) {
-            throw new MalformedException("value without a key");
+            throw new MalformedException("received a status value without a key");
         }
         return new Frame.Value(Names.ofBytes(key), bytes(VALUE_BYTES_MAX, in));
     }
@@ -267,7 +272,10 @@ final class FrameCodec {
     private static byte[] bytes(int bytesMax, ByteBuffer in) throws MalformedException {
         int length = in.getInt();
         if (length < 0 || length > bytesMax || length > in.remaining()) {
-            throw new MalformedException("array of " + length + " bytes");
+            throw new MalformedException(
+                    "received a network frame with an invalid field length of "
+                            + length
+                            + " bytes");
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

@@ -76,7 +76,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
     private void requireWithinBound(long length) throws MalformedException {
         if (length < FrameCodec.FRAME_BYTES_MIN || length > bytesMax) {
             throw new MalformedException(
-                    "frame of " + length + " bytes; at most " + bytesMax + " are taken here");
+                    "received a network frame of " + length + " bytes; the limit is " + bytesMax);
         }
     }
 }

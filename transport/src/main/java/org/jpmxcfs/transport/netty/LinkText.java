@@ -36,7 +36,7 @@ final class LinkText {
             cause = cause.getCause();
         }
         if (cause instanceof NotSslRecordException) {
-            return "what came in is no TLS";
+            return "the other side does not speak TLS";
         }
         if (cause instanceof SSLException) {
             return "TLS failed: " + words(cause);
@@ -45,7 +45,7 @@ final class LinkText {
             return cause.getMessage().replaceFirst(": .*", ""); // what follows is the address
         }
         if (cause instanceof ClosedChannelException) {
-            return "it closed the connection";
+            return "the other side closed the connection";
         }
         if (cause instanceof IOException || cause instanceof MalformedException) {
             return words(cause);

@@ -58,7 +58,7 @@ final class ListeningSockets {
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
-                    "listening for other nodes on %s: %s; is another jpmxcfs running, or the address not of this machine?"
+                    "cannot listen for other nodes on %s: %s; is another jpmxcfs running, or does the address belong to another machine?"
                             .formatted(LinkText.address(address), bound.cause().getMessage()),
                     bound.cause());
         }

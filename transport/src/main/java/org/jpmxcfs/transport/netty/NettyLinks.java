@@ -217,7 +217,7 @@ public final class NettyLinks implements Links, AutoCloseable {
                     () -> new InetSocketAddress(to.host(), to.port()), thread);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
-                    new IOException("too many host names wait for the name service", e));
+                    new IOException("too many host name lookups are pending", e));
         }
     }
 
@@ -236,7 +236,7 @@ public final class NettyLinks implements Links, AutoCloseable {
             unidentified.iterator().next().end("");
             log.warn(
                     NettyLinks.class,
-                    "too many connections that have not said who they are: the oldest are closed");
+                    "too many connections have not identified themselves: the oldest are closed");
         }
     }
 
@@ -248,28 +248,36 @@ public final class NettyLinks implements Links, AutoCloseable {
     Optional<String> objection(Frame.Hello hello, List<String> certifiedNames) {
         String id = Integer.toUnsignedString(hello.nodeId());
         if (!hello.clusterId().equals(identity.clusterId())) {
-            return Optional.of("cluster " + hello.clusterId() + " is not " + identity.clusterId());
+            return Optional.of(
+                    "the connecting node belongs to cluster "
+                            + hello.clusterId()
+                            + ", not to cluster "
+                            + identity.clusterId());
         }
         if (!certifiedNames.contains(hello.name())) {
             return Optional.of(
-                    "it says " + hello.name() + ", and its certificate " + certifiedNames.get(0));
+                    "the connecting node calls itself "
+                            + hello.name()
+                            + ", but its certificate is for "
+                            + certifiedNames.get(0));
         }
         if (hello.nodeId() == identity.nodeId() || hello.name().equals(identity.nodeName())) {
             return Optional.of(
-                    "node id " + id + " or name " + hello.name() + " is that of the node dialled");
+                    "both ends of the connection claim node id " + id + " or name " + hello.name());
         }
         PeerLink known = byId.get(hello.nodeId());
         if (known == null) {
             return acceptsUnknown(hello.nodeId())
                     ? Optional.empty()
                     : Optional.of(
-                            "%s with id %s is no member in corosync.conf; one that was removed can only join again"
+                            "%s with id %s is not a member in corosync.conf; a removed node must join the cluster again"
                                     .formatted(hello.name(), id));
         }
         String knownName = known.member().name();
         return certifiedNames.contains(knownName)
                 ? Optional.empty()
-                : Optional.of("node id " + id + " is " + knownName + " here, not " + hello.name());
+                : Optional.of(
+                        "node id " + id + " belongs to " + knownName + ", not to " + hello.name());
     }
 
     private boolean acceptsUnknown(int nodeId) {
@@ -301,7 +309,7 @@ public final class NettyLinks implements Links, AutoCloseable {
             probeMtu();
             restNanos = Math.max(BUSY_TICK_NANOS, dialMissing());
         } catch (RuntimeException e) {
-            LOG.error("links: a turn was not finished", e);
+            LOG.error("unexpected error while serving the connections to other nodes", e);
         }
         boolean isIdle = byId.isEmpty() && unidentified.isEmpty();
         isTickSoon = false;
@@ -450,7 +458,9 @@ public final class NettyLinks implements Links, AutoCloseable {
             try {
                 loop.submit(this::closeAll).await(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
             } catch (RejectedExecutionException e) {
-                LOG.debug("the loop thread has ended before its links", e);
+                LOG.debug(
+                        "the network thread stopped before the connections to other nodes were closed",
+                        e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -475,7 +485,7 @@ public final class NettyLinks implements Links, AutoCloseable {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the links are closed", e);
+            LOG.debug("the connections to other nodes are closed", e);
         }
     }
 }

@@ -122,7 +122,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                             if (failure != null) {
                                 connection.end(LinkText.describe(failure));
                             } else if (address.isUnresolved()) {
-                                connection.end("no name service knows " + address.getHostString());
+                                connection.end(
+                                        "cannot resolve the host name " + address.getHostString());
                             } else if (connection.stage != Stage.ENDED) {
                                 connection.connect(address);
                             }
@@ -209,7 +210,12 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         links.tls
                 .trust
                 .dateTrouble(certificate.get())
-                .ifPresent(why -> links.log.warn(certifiedNames, "accepted all the same: " + why));
+                .ifPresent(
+                        why ->
+                                links.log.warn(
+                                        certifiedNames,
+                                        "connection accepted despite a certificate problem: "
+                                                + why));
         if (isDialled) {
             LinkIdentity self = links.identity;
             sendNow(
@@ -233,8 +239,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
             receive(frame);
         } else if (stage == Stage.GREETING && !Tls.hasCommonProtocol(tls())) {
             refuse(
-                    "its version of jpmxcfs and the one here have no protocol in common; upgrade"
-                            + " the older one");
+                    "the jpmxcfs versions of the two nodes have no protocol in common; upgrade the older one");
         } else if (stage == Stage.GREETING && isDialled) {
             receiveAnswer(frame);
         } else if (stage == Stage.GREETING && frame instanceof Frame.Hello hello) {
@@ -265,16 +270,20 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private void receiveAnswer(Frame frame) {
         if (frame instanceof Frame.Refused refused) {
             isRefused = true;
-            end("it refuses this node: " + RareWarnings.oneLine(Names.toText(refused.text())));
+            end(
+                    "the other node refuses this node: "
+                            + RareWarnings.oneLine(Names.toText(refused.text())));
         } else if (!(frame instanceof Frame.Welcome welcome)) {
-            end("it answered with a " + frame.getClass().getSimpleName());
+            end(
+                    "the other node answered with an unexpected message of type "
+                            + frame.getClass().getSimpleName());
         } else if (!welcome.clusterId().equals(links.identity.clusterId())) {
-            end("it belongs to another cluster, " + welcome.clusterId());
+            end("the other node belongs to another cluster, " + welcome.clusterId());
         } else if (welcome.nodeId() != path.peer.member().id()
                 || !certifiedNames.contains(path.peer.member().name())
                 || !certifiedNames.contains(welcome.name())) {
             end(
-                    "there is node %s with id %d; is the address in corosync.conf right?"
+                    "this address is answered by node %s with id %d; is the address in corosync.conf right?"
                             .formatted(
                                     certifiedNames.get(0),
                                     Integer.toUnsignedLong(welcome.nodeId())));
@@ -307,7 +316,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                             }
                             String why =
                                     failure == null
-                                            ? "an answer of " + answer.length + " bytes"
+                                            ? "the answer to the join request is too large ("
+                                                    + answer.length
+                                                    + " bytes)"
                                             : LinkText.describe(failure);
                             refuse("the request could not be answered: " + why);
                         },
@@ -523,7 +534,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 misplaced(frame);
             }
         } catch (RuntimeException e) {
-            String event = frame instanceof Frame.Value ? "a published value" : "a message";
+            String event = frame instanceof Frame.Value ? "a status value" : "a message";
             path.peer.logListenerFailure(event, e);
         }
     }
@@ -540,7 +551,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     private void answer(Frame.Ping ping) {
         if (writtenBytes() > links.settings.queueBytesMax()) {
-            end("it does not read the answers");
+            end("the other node does not read the answers sent to it");
         } else {
             sendNow(new Frame.Pong(ping.nanos()));
         }
@@ -556,13 +567,13 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 if (isDialled && ageNanos > settings.handshakeNanos()) {
                     end("no answer within " + seconds(settings.handshakeNanos()));
                 } else if (!isDialled && ageNanos > settings.greetingNanos()) {
-                    end("it did not say in time who it is");
+                    end("the other side did not identify itself in time");
                 }
             }
             case ANSWERING -> {
                 if (ageNanos > LinkSettings.ENROLMENT_NANOS) {
                     refuse(
-                            "it has no answer after %s; try it again when 'jpmxcfs health' there says OK"
+                            "the join request was not completed within %s; try it again when 'jpmxcfs health' there says OK"
                                     .formatted(seconds(LinkSettings.ENROLMENT_NANOS)));
                 }
             }
@@ -576,7 +587,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         // Without messages the peer is silent, so its time to answer begins with the ping.
         long silence = nowNanos - (isPingPending ? Math.max(heardNanos, pingedNanos) : heardNanos);
         if (isPingPending && silence > links.settings.silenceNanos()) {
-            end("nothing heard for " + seconds(links.settings.silenceNanos()));
+            end(
+                    "nothing received from the other node for "
+                            + seconds(links.settings.silenceNanos()));
         } else if (isPingDue(nowNanos)) {
             ping();
         }
@@ -644,12 +657,12 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     private void misplaced(Frame frame) {
         String sender = certifiedNames.isEmpty() ? "it has no certificate, and " : "it ";
-        end(sender + "sent a " + frame.getClass().getSimpleName() + ", which has no place here");
+        end(sender + "sent an unexpected message of type " + frame.getClass().getSimpleName());
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext channelContext) {
-        end(isDialled ? "it closed the connection" : "");
+        end(isDialled ? "the other side closed the connection" : "");
     }
 
     @Override

@@ -264,7 +264,7 @@ final class PeerLink {
 
     void logListenerFailure(String event, RuntimeException failure) {
         LOG.error(
-                "{} of node {} was not taken",
+                "{} of node {} could not be processed",
                 event,
                 Integer.toUnsignedString(member.id()),
                 failure);

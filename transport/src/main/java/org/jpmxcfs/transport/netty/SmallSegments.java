@@ -32,10 +32,12 @@ final class SmallSegments {
             Object fd = Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal").invoke(socket);
             int[] bytes = {SEGMENT_BYTES_MAX};
             if (LIBC.setsockopt((int) fd, IPPROTO_TCP, TCP_MAXSEG, bytes, Integer.BYTES) != 0) {
-                throw new IOException("TCP_MAXSEG is refused");
+                throw new IOException("the kernel refused the socket option TCP_MAXSEG");
             }
         } catch (ReflectiveOperationException | IOException e) {
-            LOG.debug("this connection depends on the MTU of the network", e);
+            LOG.debug(
+                    "cannot limit the TCP segment size, so a wrong MTU in the network can stall this connection",
+                    e);
         }
         return socket;
     }

@@ -63,8 +63,10 @@ class EnrolmentClientTest {
                                 (request, from) ->
                                         CompletableFuture.completedFuture(
                                                 new byte[EnrolmentService.ANSWER_BYTES_MAX + 1]))) {
-            assertFails("it refused: the request could not be answered", throwing);
-            assertFails("it refused: the request could not be answered: an answer of", large);
+            assertFails("the other node refused: the request could not be answered", throwing);
+            assertFails(
+                    "the other node refused: the request could not be answered: the answer to the join request is too large (",
+                    large);
         }
     }
 
@@ -102,7 +104,7 @@ class EnrolmentClientTest {
                 };
         try (TestNode other =
                 new TestNode(new TestCluster().identity(1), 0, Times.patient(), desk)) {
-            assertFails("certificate of node1 is not from the authority of this cluster", other);
+            assertFails("certificate of node1 was not issued by the CA of this cluster", other);
             assertEquals(0, asked[0]);
         }
     }
@@ -127,7 +129,7 @@ class EnrolmentClientTest {
     @Test
     void shouldSayWhenAHostIsNotKnown() {
         assertFails(
-                "nowhere.invalid:5410: no name service knows this host",
+                "nowhere.invalid:5410: the host name cannot be resolved",
                 InetSocketAddress.createUnresolved("nowhere.invalid", 5410));
     }
 
@@ -137,7 +139,7 @@ class EnrolmentClientTest {
             CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> answerAsWeb(web));
 
             assertFails(
-                    "no TLSv1.3 there; is this the port of jpmxcfs?",
+                    "the other side does not speak TLSv1.3; is this the port of jpmxcfs?",
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), web.getLocalPort()));
             answered.join();
         }

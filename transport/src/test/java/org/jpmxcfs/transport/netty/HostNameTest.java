@@ -19,7 +19,12 @@ class HostNameTest {
 
             Await.until(
                     "the reason is known",
-                    () -> node.links.status().get(2).fault().startsWith("too many host names"));
+                    () ->
+                            node.links
+                                    .status()
+                                    .get(2)
+                                    .fault()
+                                    .startsWith("too many host name lookups"));
             listener.awaitUp(1);
         }
     }

@@ -97,7 +97,7 @@ class HostilePeerTest {
 
             link.awaitEnd();
 
-            log.await("it sent a Enrol, which has no place here");
+            log.await("it sent an unexpected message of type Enrol");
         }
     }
 
@@ -109,7 +109,7 @@ class HostilePeerTest {
         try (RawLink link = RawTls.dial(one.port(), same)) {
             link.awaitEnd();
 
-            log.await("certificate of node2 is not from the authority of this cluster");
+            log.await("certificate of node2 was not issued by the CA of this cluster");
         }
     }
 
@@ -121,7 +121,7 @@ class HostilePeerTest {
             log.await(
                     "no link to node3 (127.0.0.1:"
                             + other.port()
-                            + "): certificate of node3 is not from the authority of this cluster");
+                            + "): certificate of node3 was not issued by the CA of this cluster");
         }
     }
 
@@ -141,7 +141,7 @@ class HostilePeerTest {
         try (RawLink link = RawTls.dial(one.port(), seven)) {
             link.hello(seven);
 
-            assertRefused("node7 with id 7 is no member", link);
+            assertRefused("node7 with id 7 is not a member", link);
         }
     }
 
@@ -151,7 +151,9 @@ class HostilePeerTest {
         try (RawLink link = RawTls.dial(one.port(), seven)) {
             link.hello(liar);
 
-            assertRefused("it says node2, and its certificate node7", link);
+            assertRefused(
+                    "the connecting node calls itself node2, but its certificate is for node7",
+                    link);
         }
     }
 
@@ -161,7 +163,7 @@ class HostilePeerTest {
         try (RawLink link = RawTls.dial(one.port(), taker)) {
             link.hello(taker);
 
-            assertRefused("node id 2 is node2 here, not node7", link);
+            assertRefused("node id 2 is node2, not to node7", link);
         }
     }
 
@@ -171,7 +173,7 @@ class HostilePeerTest {
         try (RawLink link = RawTls.dial(one.port(), self)) {
             link.hello(self);
 
-            assertRefused("node id 1 or name node1 is that of the node", link);
+            assertRefused("node id 1 or name node1", link);
         }
     }
 
@@ -190,8 +192,10 @@ class HostilePeerTest {
                             one.links.status().get(3).isUp()
                                     && one.links.status().get(4).isUp()
                                     && late.links.status().get(4).isUp());
-            log.await("accepted all the same: certificate of node3 is valid from ");
-            log.await("accepted all the same: certificate of node4 is valid from ");
+            log.await(
+                    "connection accepted despite a certificate problem: certificate of node3 is valid from ");
+            log.await(
+                    "connection accepted despite a certificate problem: certificate of node4 is valid from ");
             assertTrue(late.links.dateTrouble().orElseThrow().contains("node3 is valid from "));
             assertTrue(one.links.dateTrouble().isEmpty());
         }
@@ -205,7 +209,7 @@ class HostilePeerTest {
             try (RawLink link = RawTls.dial(one.port(), removed)) {
                 link.hello(removed);
 
-                assertRefused("node3 with id 3 is no member", link);
+                assertRefused("node3 with id 3 is not a member", link);
             }
         }
     }
@@ -223,7 +227,8 @@ class HostilePeerTest {
 
             link.awaitEnd();
 
-            log.await("protocol version 77 is not 257; install the same jpmxcfs on all nodes");
+            log.await(
+                    "the other node uses protocol version 77, and this node version 257; install the same jpmxcfs on all nodes");
         }
     }
 
@@ -235,7 +240,7 @@ class HostilePeerTest {
 
             garbage.awaitEnd();
 
-            log.await("what came in is no TLS");
+            log.await("the other side does not speak TLS");
         }
     }
 
@@ -282,8 +287,8 @@ class HostilePeerTest {
             early.awaitEnd();
             stranger.awaitEnd();
 
-            log.await("frame of 1025 bytes; at most 1024 are taken here");
-            log.await("frame of 16449 bytes; at most 16448 are taken here");
+            log.await("frame of 1025 bytes; the limit is 1024");
+            log.await("frame of 16449 bytes; the limit is 16448");
         }
     }
 
@@ -298,7 +303,7 @@ class HostilePeerTest {
 
             link.awaitEnd();
 
-            log.await("frame of 4294967295 bytes; at most ");
+            log.await("frame of 4294967295 bytes; the limit is ");
         }
     }
 
@@ -315,8 +320,10 @@ class HostilePeerTest {
             three.connect(one);
 
             one.awaitUp(3);
-            log.await("connections that have not said who they are");
-            assertTrue(log.count("connections that have not said") < 3, "the log is flooded");
+            log.await("connections have not identified themselves");
+            assertTrue(
+                    log.count("connections have not identified themselves") < 3,
+                    "the log is flooded");
             Await.until("most are closed", () -> closed(idle) >= 900);
         } finally {
             for (Socket socket : idle) {
@@ -337,7 +344,7 @@ class HostilePeerTest {
             new RawLink(silent).awaitEnd();
             secured.awaitEnd();
 
-            log.await("it did not say in time who it is");
+            log.await("the other side did not identify itself in time");
         }
     }
 

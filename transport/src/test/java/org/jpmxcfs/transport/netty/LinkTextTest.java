@@ -84,7 +84,9 @@ class LinkTextTest {
 
     @Test
     void shouldSayWhyAlsoWhereAnExceptionHasNoMessage() {
-        assertEquals("it closed the connection", LinkText.describe(new ClosedChannelException()));
+        assertEquals(
+                "the other side closed the connection",
+                LinkText.describe(new ClosedChannelException()));
         assertEquals(
                 "TLS failed: SSLException", LinkText.describe(new SSLException((String) null)));
         List<Throwable> silent =

@@ -206,7 +206,7 @@ class NettyLinksTest {
             one.connect(two);
 
             three.awaitDown(1);
-            log.await("node3 with id 3 is no member in corosync.conf");
+            log.await("node3 with id 3 is not a member in corosync.conf");
             assertEquals(1, one.links.status().size());
             Await.until("it is told", () -> one.changes.contains("3 down"));
             assertTrue(one.isUp(2));
@@ -299,7 +299,7 @@ class NettyLinksTest {
             successor.connect(stranded);
 
             successor.awaitUp(1);
-            log.await("node8 with id 8 is no member in corosync.conf; one that was removed");
+            log.await("node8 with id 8 is not a member in corosync.conf; a removed node");
             assertFalse(stranded.changes.contains("8 up"));
         }
     }
@@ -318,14 +318,14 @@ class NettyLinksTest {
                 two.awaitUp(1);
                 two.send(1, new Message.CampaignNow(1));
 
-                log.await("a message of node 2 was not taken");
-                log.await("a published value of node 2 was not taken");
-                log.await("the link of node 2 was not taken");
+                log.await("a message of node 2 could not be processed");
+                log.await("a status value of node 2 could not be processed");
+                log.await("the link of node 2 could not be processed");
             }
             try (TestNode again = new TestNode(cluster.identity(2), port)) {
                 again.connect(one);
 
-                log.await("the restart of node 2 was not taken");
+                log.await("the restart of node 2 could not be processed");
                 one.awaitUp(2);
             }
         }

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A node of this version and one that speaks another protocol, or cannot read every message. */
 class OtherVersionTest {
     private static final String REFUSAL =
-            "its version of jpmxcfs and the one here have no protocol in common; upgrade the older"
-                    + " one";
+            "the jpmxcfs versions of the two nodes have no protocol in common; upgrade the older one";
 
     private final TestCluster cluster = new TestCluster();
     private final LinkIdentity other = cluster.identity(2);

@@ -89,7 +89,9 @@ class RedundantLinksTest {
 
         // then
         two.awaitPublished(1, "key", "value");
-        Await.until("it says why", () -> path(one, 2, 1).fault().contains("nothing heard"));
+        Await.until(
+                "it says why",
+                () -> path(one, 2, 1).fault().contains("nothing received from the other node"));
         assertFalse(path(one, 2, 1).isUp());
 
         // when / then

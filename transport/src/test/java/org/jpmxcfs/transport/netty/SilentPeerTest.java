@@ -81,7 +81,10 @@ class SilentPeerTest {
 
             first.awaitEnd();
 
-            log.await("no link to node2 (127.0.0.1:" + server.getLocalPort() + "): nothing heard");
+            log.await(
+                    "no link to node2 (127.0.0.1:"
+                            + server.getLocalPort()
+                            + "): nothing received from the other node");
             RawLink.welcomed(server, cluster.id).close();
         }
     }
@@ -149,7 +152,7 @@ class SilentPeerTest {
 
             writeUntilClosed(link, pings);
 
-            log.await("it does not read the answers");
+            log.await("the other node does not read the answers sent to it");
         }
     }
 
@@ -205,7 +208,8 @@ class SilentPeerTest {
             two.connect(memberAt(9).withVote(true)); // itself: it knows no other
             one.connect(two);
 
-            log.await("it refuses this node: node1 with id 1 is no member in corosync.conf");
+            log.await(
+                    "the other node refuses this node: node1 with id 1 is not a member in corosync.conf");
             two.connect(one);
 
             one.awaitUp(2);

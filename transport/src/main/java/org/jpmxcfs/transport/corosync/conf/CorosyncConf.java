@@ -187,7 +187,8 @@ public final class CorosyncConf {
         Setting name = node.require("name");
         if (!NodeName.isValid(name.value())) {
             throw CorosyncException.at(
-                    name.line(), "a node's name has up to 63 letters, digits and hyphens");
+                    name.line(),
+                    "a node's name must consist of at most 63 letters, digits and hyphens");
         }
         Setting id = node.require("nodeid");
         SortedMap<Integer, Setting> addresses = addressesOf(node);
@@ -248,7 +249,7 @@ public final class CorosyncConf {
     public static CorosyncConf fresh(String clusterName, Member node) throws CorosyncException {
         if (!isClusterName(clusterName)) {
             throw new CorosyncException(
-                    "a cluster's name has up to %d letters, digits and hyphens"
+                    "a cluster's name must consist of at most %d letters, digits and hyphens"
                             .formatted(CLUSTER_NAME_MAX));
         }
         String text =

@@ -93,7 +93,8 @@ record Section(
             String name = word(line.substring(0, brace).strip(), number);
             if (brace != line.length() - 1) {
                 throw CorosyncException.at(
-                        number, "a section opens by its name and a '{' at the end");
+                        number,
+                        "a section must begin with its name, followed by '{' at the end of the line");
             }
             if (open.size() > DEPTH_MAX) {
                 throw CorosyncException.at(number, "sections are nested too deep");
@@ -110,7 +111,8 @@ record Section(
 
     private static String word(String text, int number) throws CorosyncException {
         if (!WORD.matcher(text).matches()) {
-            throw CorosyncException.at(number, "the name of a section or key is one ASCII word");
+            throw CorosyncException.at(
+                    number, "the name of a section or key must be one ASCII word");
         }
         return text;
     }
@@ -119,7 +121,8 @@ record Section(
         for (int i = 0; i < line.length(); i++) {
             char c = line.charAt(i);
             if (c < ' ' && c != '\t' && c != '\r' || c == 0x7F) {
-                throw CorosyncException.at(number, "not text: it holds a byte " + (int) c);
+                throw CorosyncException.at(
+                        number, "not text: the file contains the byte " + (int) c);
             }
         }
     }

@@ -87,7 +87,10 @@ final class Dispatcher {
             callback.run();
         } catch (Throwable thrown) {
             failure = thrown;
-            LOG.error("{}: failed, the connection is given up", thread.getName(), thrown);
+            LOG.error(
+                    "{}: closing the connection to Corosync after an unexpected error",
+                    thread.getName(),
+                    thrown);
         }
     }
 
@@ -137,7 +140,10 @@ final class Dispatcher {
         try {
             reason = loop();
         } catch (Throwable thrown) {
-            LOG.error("{}: failed, the connection is given up", thread.getName(), thrown);
+            LOG.error(
+                    "{}: closing the connection to Corosync after an unexpected error",
+                    thread.getName(),
+                    thrown);
             reason = thrown.toString();
         } finally {
             selector.wake(); // a caller, which then leaves

@@ -229,7 +229,7 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
         for (GroupMember member : lastSyncedMembers) {
             if (!own.equals(states.get(member))) {
                 warn(
-                        "the tree of node %s has drifted from this one without a change of members: %s there, %s here"
+                        "the tree of node %s has drifted from this node's tree, although the membership has not changed: %s there, %s here"
                                 .formatted(member.nodeText(), states.get(member), own));
             }
         }
@@ -243,7 +243,7 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
             if (token != 0) {
                 effects.add(node -> node.denied(token, Refusal.NO_QUORUM));
             }
-            throw new MalformedException("a change without quorum");
+            throw new MalformedException("received a change while this node has no quorum");
         }
         FileChange change = FileChange.decode(message.subtype(), message.payload());
         effects.add(node -> node.apply(from, message.seconds(), change, token));
@@ -278,7 +278,8 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
             effects.add(node -> node.sameTree(synced));
             updateInstalled();
         } else {
-            leave("the tree did not become the leader's");
+            leave(
+                    "the tree of this node still differs from the leader's after the synchronisation");
         }
     }
 
@@ -374,7 +375,7 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
         effects.add(node -> node.verified(asker, isSame, left));
         if (!isSame && !asker.equals(self())) {
             lastSyncedMembers.clear();
-            leave("the tree is not that of node " + asker.nodeText());
+            leave("the tree of this node differs from the tree of node " + asker.nodeText());
         }
     }
 
@@ -403,12 +404,16 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
             for (int i = 0; i < target.count(); i++) {
                 WireRow row = rows.get(target.inode(i));
                 if (row != null && !Arrays.equals(row.digest(), target.digest(i))) {
-                    throw new MalformedException("a row of the leader that is not in its state");
+                    throw new MalformedException(
+                            "the leader sent a file that does not match the checksum that it had announced");
                 }
             }
             for (long inode : target.lackedByAny(List.of(own))) {
                 if (!rows.containsKey(inode)) {
-                    throw new MalformedException("the leader left out row " + inode);
+                    throw new MalformedException(
+                            "the leader did not send inode "
+                                    + inode
+                                    + " during the synchronisation");
                 }
             }
             List<Long> dropped = own.unusedIn(target);

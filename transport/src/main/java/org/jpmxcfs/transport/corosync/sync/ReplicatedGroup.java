@@ -234,7 +234,8 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
         if (stalls.ringFormed(number)) {
             ringMissed();
             if (!isChange && members.all().size() > 1) {
-                leave("Corosync may have told other nodes only of a change of the members");
+                leave(
+                        "this node may have missed a membership change that Corosync reported to other nodes");
             }
         }
     }
@@ -253,7 +254,7 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
                 receiveSync(from, message);
             }
         } catch (MalformedException e) {
-            leave("message of " + from + ": " + e.getMessage());
+            leave("invalid message from " + from + ": " + e.getMessage());
         }
     }
 
@@ -273,7 +274,8 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
         }
         GroupMembers.Member sender = members.find(from);
         if (sender == null) {
-            throw new MalformedException("the sender is no member");
+            throw new MalformedException(
+                    "the sender is not a member of the Corosync process group");
         }
         if (mode == Mode.UPDATE && sender.isSynced) {
             afterUpdate.add(new Received(from, message));
@@ -312,7 +314,9 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
         GroupMembers.Member member = members.find(from);
         if (member == null || member.state != null) {
             throw new MalformedException(
-                    member == null ? "state of a stranger" : "a second state of the same member");
+                    member == null
+                            ? "received synchronisation data from a node that is not a member"
+                            : "received synchronisation data twice from the same member");
         }
         member.state = message.payload();
         if (!members.hasAllStates()) {
@@ -395,13 +399,13 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
         try {
             deliver(received.from, received.message);
         } catch (MalformedException e) {
-            leave("message of " + received.from + ": " + e.getMessage());
+            leave("invalid message from " + received.from + ": " + e.getMessage());
         }
     }
 
     /** A message could not be sent; the token is that of a caller's change, or 0. */
     public void sendFailed(long token) {
-        leave("a message of the group could not be sent");
+        leave("cannot send a message to the other nodes through Corosync");
     }
 
     public void tick() {}

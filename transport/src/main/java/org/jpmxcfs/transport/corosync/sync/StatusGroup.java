@@ -151,7 +151,7 @@ public final class StatusGroup extends ReplicatedGroup<StatusEffects> {
     }
 
     private void ignore(GroupMember from, MalformedException why) {
-        warn("message of " + from + " in the status group: " + why.getMessage());
+        warn("invalid status message from " + from + ": " + why.getMessage());
     }
 
     @Override

@@ -107,7 +107,7 @@ public final class MarkFile {
             return new MarkFile(file, content);
         } catch (IOException e) {
             throw new IOException(
-                    "%s cannot be read (%s); put it back from a backup of this very moment, or remove this node from the cluster, rename %s, and let it join again with --replace"
+                    "%s cannot be read (%s); restore it from a backup that matches the current journal exactly, or remove this node from the cluster, rename %s, and let it join again with --replace"
                             .formatted(file, firstLine(e), file.getParent()),
                     e);
         }
@@ -169,7 +169,7 @@ public final class MarkFile {
         if (!reachesMark || stateIndex > journal.lastIndex()) {
             throw new JournalException(
                     JournalException.Reason.DAMAGED,
-                    "the journal holds entries %d to %d, but this member's begins after %d and its state is as of %d: some were lost or restored; remove this node from the cluster and let it join again"
+                    "the journal holds entries %d to %d, but this member's Raft log begins after entry %d and its tree is at entry %d: files were lost or restored from an older copy; remove this node from the cluster and let it join again"
                             .formatted(
                                     journal.firstIndex(),
                                     journal.lastIndex(),

@@ -406,7 +406,7 @@ final class ReplicaLoop {
         if (usable) {
             appliedIndex = mark.index();
             LOG.info(
-                    "was far behind: continues from the leader's state as of entry {}",
+                    "this node was far behind: it continues from a snapshot of the leader's tree as of entry {}",
                     mark.index());
             step(new Input.SnapshotInstalled(mark, true));
         } else {
@@ -512,7 +512,7 @@ final class ReplicaLoop {
         try {
             listener.changed(status);
         } catch (RuntimeException e) {
-            LOG.error("a listener failed on {}", status, e);
+            LOG.error("internal error while handling the new cluster status {}", status, e);
         }
     }
 
@@ -555,9 +555,7 @@ final class ReplicaLoop {
             return;
         }
         LOG.error(
-                "this node cannot follow the order of the cluster any more: it is read-only and"
-                        + " no part of it from here on. Keep its data directory and report this;"
-                        + " then remove the node from the cluster and let it join again",
+                "this node can no longer apply the cluster's changes: it is now read-only and has stopped replicating. Keep its data directory and report this; then remove the node from the cluster and let it join again",
                 cause);
     }
 
@@ -649,8 +647,7 @@ final class ReplicaLoop {
 
     private static void logHalted(Exception cause) {
         LOG.error(
-                "read-only from here on, and no part of the cluster: {}; restart once the cause is"
-                        + " gone",
+                "this node is now read-only and has stopped replicating: {}; fix the cause, then restart jpmxcfs",
                 cause.getMessage(),
                 cause);
     }

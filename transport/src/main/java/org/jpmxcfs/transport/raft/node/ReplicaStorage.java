@@ -238,7 +238,9 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         try {
             marks.saveOutline(outline);
         } catch (IOException e) {
-            LOG.warn("the next start reads more of the journal than it needs: {}", e.getMessage());
+            LOG.warn(
+                    "cannot save the summary of the Raft log, so the next start may take longer: {}",
+                    e.getMessage());
         }
     }
 
@@ -325,8 +327,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
             return snapshots.capture(state);
         } catch (IOException | RuntimeException | Error e) {
             LOG.warn(
-                    "no copy of the state could be made for a node that is behind: {};"
-                            + " it is tried again",
+                    "cannot create a snapshot of the tree for a node that is behind: {}; retrying",
                     e.getMessage(),
                     e);
             return null;
@@ -372,12 +373,12 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
             if (!installTrouble.equals(e.getMessage())) {
                 installTrouble = String.valueOf(e.getMessage());
                 LOG.warn(
-                        "the leader's state as of entry {} cannot be stored, and is asked for again until it can: {}",
+                        "the leader's snapshot as of entry {} cannot be stored; this node requests it again until that succeeds: {}",
                         mark.index(),
                         installTrouble);
             }
         } catch (RuntimeException | Error e) {
-            LOG.warn("installing the leader's state as of entry {}", mark.index(), e);
+            LOG.warn("cannot install the leader's snapshot as of entry {}", mark.index(), e);
         }
         if (state.appliedIndex() >= mark.index()) {
             return true;
@@ -385,7 +386,10 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         try {
             marks.abandonInstall();
         } catch (IOException e) {
-            LOG.warn("the next start will undo the installation: {}", e.getMessage(), e);
+            LOG.warn(
+                    "cannot roll back the failed installation of the leader's snapshot; the next start will do so: {}",
+                    e.getMessage(),
+                    e);
         }
         return false;
     }
@@ -398,7 +402,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
                         drop(mark);
                     } catch (IOException | RuntimeException e) {
                         LOG.warn(
-                                "entries up to {} could not be dropped, later ones will be: {}",
+                                "cannot delete old journal entries up to {}; the next cleanup will retry: {}",
                                 mark.index(),
                                 e.getMessage(),
                                 e);

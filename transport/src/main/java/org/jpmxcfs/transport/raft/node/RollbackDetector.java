@@ -88,10 +88,7 @@ public final class RollbackDetector {
                         : (note.whole() || hasLostPower) && note.isReachedBy(ballot, lastIndex);
         if (!isTrusted && note != null && note.whole()) {
             LOG.warn(
-                    "the data directory of this member is an older copy: it ends at entry {} and"
-                            + " term {}, this member was at entry {} and term {}. It does not count"
-                            + " until the other members have stored a change without it. Better"
-                            + " remove such a member from the cluster, and let it join again",
+                    "the data directory of this member is an older copy: it ends at entry {} and term {}, but this member had reached entry {} and term {}. This member does not count towards quorum until the other members have stored a change without it. It is safer to remove such a member from the cluster, and let it join again",
                     lastIndex,
                     ballot.term(),
                     note.lastIndex(),
@@ -151,7 +148,10 @@ public final class RollbackDetector {
                 return channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES);
             }
         } catch (IOException e) {
-            LOG.warn("{} cannot be written, so that the next start is in doubt: {}", file, e);
+            LOG.warn(
+                    "{} cannot be written, so the next start cannot verify that the data directory is up to date: {}",
+                    file,
+                    e);
             return present;
         }
     }

@@ -75,12 +75,16 @@ final class SnapshotFiles {
     byte[] read(SnapshotMetadata mark, long offset, int count) {
         try {
             if (offered == null || offered.index() != mark.index()) {
-                throw new IOException("no snapshot at entry " + mark.index());
+                throw new IOException(
+                        "this node has no snapshot of the tree as of entry " + mark.index());
             }
             ByteBuffer bytes = ByteBuffer.allocate(count);
             while (bytes.hasRemaining()) {
                 if (offered.content().read(bytes, offset + bytes.position()) < 0) {
-                    throw new IOException("the snapshot ends at " + offered.totalBytes());
+                    throw new IOException(
+                            "another node requested data beyond the end of the snapshot, which has "
+                                    + offered.totalBytes()
+                                    + " bytes");
                 }
             }
             return bytes.array();
@@ -102,7 +106,10 @@ final class SnapshotFiles {
                 return;
             }
             if (incomingChannel == null || incomingChannel.position() != chunk.offset()) {
-                throw new IOException("a part at " + chunk.offset() + " has nothing before it");
+                throw new IOException(
+                        "received a part of a snapshot at byte "
+                                + chunk.offset()
+                                + " without the preceding parts");
             }
             ByteBuffer bytes = ByteBuffer.wrap(chunk.bytes());
             while (bytes.hasRemaining()) {
@@ -132,11 +139,11 @@ final class SnapshotFiles {
         long size = incomingChannel.size();
         if (size != lastChunk.totalBytes()) {
             throw new IOException(
-                    "the snapshot that came has %d bytes of %d"
+                    "the received snapshot has %d bytes instead of %d"
                             .formatted(size, lastChunk.totalBytes()));
         }
         if (!Arrays.equals(digest(incoming), lastChunk.digest())) {
-            throw new IOException("the snapshot that came has a wrong checksum");
+            throw new IOException("the received snapshot has a wrong checksum");
         }
         return incoming;
     }

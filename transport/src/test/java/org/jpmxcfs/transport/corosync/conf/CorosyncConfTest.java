@@ -221,8 +221,7 @@ class CorosyncConfTest {
                 "ring0_addr: 10.0.0.1 | ring0_addr:  | 11: ring0_addr is empty",
                 "ring0_addr: 10.0.0.1 | ring0_addr: a b | 11: ring0_addr is neither an IP address"
                         + " nor a host name",
-                "name: node1  | name: -              | 8: a node's name has up to 63 letters,"
-                        + " digits and hyphens",
+                "name: node1  | name: -              | 8: a node's name must consist of at most 63 letters, digits and hyphens",
                 "config_version: 1 | config_version: -1 | 21: config_version is not a number from 0"
                         + " to 9007199254740992",
                 "debug: off   | debug = off          | 2: neither 'section {' nor '}' nor 'key:"
@@ -231,8 +230,7 @@ class CorosyncConfTest {
                         + " line 15",
                 "debug: off   | }                    | 4: '}' without a section to close",
                 "debug: off   | deep {               | 1: section 'logging' is never closed by '}'",
-                "debug: off   | deep { a: b          | 2: a section opens by its name and a '{' at"
-                        + " the end"
+                "debug: off   | deep { a: b          | 2: a section must begin with its name, followed by '{' at the end of the line"
             })
     void shouldSayWhereTheFileIsWrong(String right, String wrong, String message) throws Exception {
         // given
@@ -287,7 +285,8 @@ class CorosyncConfTest {
 
     @Test
     void shouldRefuseWhatIsNotText() {
-        assertRefused("line 2: not text: it holds a byte 0", () -> parse("totem {\n\0\n}"));
+        assertRefused(
+                "line 2: not text: the file contains the byte 0", () -> parse("totem {\n\0\n}"));
         assertRefused("no section 'totem'", () -> parse(""));
         assertRefused("nested too deep", () -> parse("a {\n".repeat(1000)));
         assertRefused("larger than 1 MiB", () -> parse("\n".repeat((1 << 20) + 1)));

@@ -136,11 +136,12 @@ public record AddressChange(
         }
         if (wanted.byName().values().stream().anyMatch(links -> links.contains(","))) {
             throw new UserException(
-                    "the running daemon is older, and has only link 0; restart it with the installed version");
+                    "the running daemon is an older version, and supports only link 0; restart it with the installed version");
         }
         MembershipFile file = new MembershipFile(files.get());
         wanted.applyTo(file.read()); // refuses before anything is changed
-        notices.accept("the running daemon is older, and does not try the addresses first");
+        notices.accept(
+                "the running daemon is an older version, and does not test the new addresses before using them");
         if (hasLeader(before)) {
             openFirewall(files.get(), wanted, before);
         } else {
@@ -176,7 +177,7 @@ public record AddressChange(
                                 .filter(one -> address.getValue().equals(one.address()))
                                 .findFirst();
                 if (link.isEmpty()) {
-                    return "this node does not use them yet";
+                    return "this node does not use the new addresses yet";
                 }
                 if (wasLinked && (!member.isLinked() || Boolean.FALSE.equals(link.get().up()))) {
                     return member.name() + " is not connected at " + address.getValue();

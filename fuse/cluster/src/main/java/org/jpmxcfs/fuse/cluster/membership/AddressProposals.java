@@ -107,7 +107,7 @@ public final class AddressProposals {
         }
         for (LinkAddress own : current.addresses().of(self)) {
             if (!isCheckedByOthers && ListenAddresses.isOfAnotherMachine(own.host())) {
-                obstacles.add(own.host() + " is no address of " + names.apply(self));
+                obstacles.add(own.host() + " is not an address of " + names.apply(self));
             }
         }
         return obstacles;
@@ -199,14 +199,14 @@ public final class AddressProposals {
                         .filter(path -> path.address().equals(address) && !path.fault().isEmpty())
                         .map(LinkStatus.Path::fault)
                         .findFirst();
-        return "%s does not reach %s at %s (%s)%s"
+        return "%s cannot reach %s at %s (%s)%s"
                 .formatted(
                         names.apply(self),
                         names.apply(member),
                         address.host(),
                         fault.orElse("no answer"),
                         link.isSinglePath()
-                                ? ", and its older version cannot listen on a new address"
+                                ? ", and the older jpmxcfs version there cannot listen on a new address"
                                 : "");
     }
 }

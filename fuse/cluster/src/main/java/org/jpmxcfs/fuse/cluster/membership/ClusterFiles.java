@@ -206,7 +206,7 @@ public record ClusterFiles(DataDirectory data) {
                     CERTIFICATE + " is not issued by " + AUTHORITY);
             require(
                     Certificates.nodeNames(certificate).contains(membership.nodeName()),
-                    CERTIFICATE + " is that of another node than " + RECORD);
+                    CERTIFICATE + " belongs to a different node than " + RECORD);
             LinkIdentity link =
                     new LinkIdentity(
                             membership.clusterId(),
@@ -270,7 +270,7 @@ public record ClusterFiles(DataDirectory data) {
         Authority issuer = authority.load();
         if (!issuer.certificate().getPublicKey().equals(link.authority().getPublicKey())) {
             throw new UserException(
-                    "%s is not the authority of this node: see 'jpmxcfs history %1$s', and bring it back with 'jpmxcfs restore %1$s --at=CHANGE'"
+                    "%s is not the CA that issued this node's certificate: see 'jpmxcfs history %1$s', and restore it with 'jpmxcfs restore %1$s --at=CHANGE'"
                             .formatted(ClusterAuthority.PATH));
         }
         return issuer;
@@ -311,7 +311,7 @@ public record ClusterFiles(DataDirectory data) {
 
     private UserException unusable(String why, Exception cause) {
         return new UserException(
-                "%s; put the file back from a backup, or remove this node from the cluster, rename %s, and let it join again with --replace"
+                "%s; restore the file from a backup, or remove this node from the cluster, rename %s, and let it join again with --replace"
                         .formatted(why, directory()),
                 cause);
     }

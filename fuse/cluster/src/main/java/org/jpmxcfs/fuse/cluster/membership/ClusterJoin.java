@@ -56,7 +56,7 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
             Optional<Request> request = StatusJson.find(bytes, Request.class);
             if (request.filter(Request::isWhole).isEmpty()) {
                 throw new UserException(
-                        "the request is not understood here; use the same version of jpmxcfs on all nodes");
+                        "the cluster cannot read the join request; use the same version of jpmxcfs on all nodes");
             }
             return request.get();
         }
@@ -203,21 +203,22 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      */
     public static Optional<String> linkWarning(byte[] message, int addressCount) {
         int linkCount = StatusJson.find(message, Answer.class).map(Answer::linkCount).orElse(0);
-        String remedy = "; add the others with 'jpmxcfs cluster set-addresses'";
+        String remedy = "; add the other addresses with 'jpmxcfs cluster set-addresses'";
         if (linkCount == 0 && addressCount > 1) {
             return Optional.of(
-                    "the inviting member is older, and took only the first address" + remedy);
+                    "the inviting member runs an older version, and accepted only the first address"
+                            + remedy);
         }
         return linkCount > Math.max(1, addressCount)
                 ? Optional.of(
-                        "the cluster has %d links, and this node has an address on %d%s"
+                        "the cluster has %d links, but this node has an address on only %d%s"
                                 .formatted(linkCount, Math.max(1, addressCount), remedy))
                 : Optional.empty();
     }
 
     private static UserException misunderstood(Exception cause) {
         return new UserException(
-                "the answer of the cluster is not understood here; use the same version of jpmxcfs on all nodes",
+                "this node cannot read the answer of the cluster; use the same version of jpmxcfs on all nodes",
                 cause);
     }
 }

@@ -19,7 +19,7 @@ public abstract class ConfigFollower implements TreeListener {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
 
     private static final String ABSENT =
-            "corosync.conf is not in the tree: see 'jpmxcfs history corosync.conf', and bring it back with 'jpmxcfs restore corosync.conf --at=CHANGE'";
+            "corosync.conf is not in the tree: see 'jpmxcfs history corosync.conf', and restore it with 'jpmxcfs restore corosync.conf --at=CHANGE'";
 
     private final Supplier<Tree> tree;
     private final Executor executor;
@@ -54,7 +54,7 @@ public abstract class ConfigFollower implements TreeListener {
                 take(file.toBytes(), writer);
             }
         } catch (RuntimeException e) { // a listener that throws is removed
-            LOG.error("corosync.conf could not be followed; write it again", e);
+            LOG.error("the change of corosync.conf could not be applied; save the file again", e);
         }
     }
 

@@ -40,7 +40,8 @@ public record HostConfig(Path file) {
         try {
             treeVersion = ConfiguredCluster.read(wanted).version();
         } catch (CorosyncException e) {
-            return new Comparison(false, 0, 0, "not taken from the tree: " + e.getMessage());
+            return new Comparison(
+                    false, 0, 0, "corosync.conf of the tree was not applied: " + e.getMessage());
         }
         byte[] present = present();
         long hostVersion = versionOf(present);
@@ -62,7 +63,7 @@ public record HostConfig(Path file) {
         if (present.length > 0 && !isSuccessor(content, present)) {
             Path kept = DatedCopy.nameOf(file, Instant.now());
             DurableFiles.replace(kept, present, FileTree.OWNER_FILE); // it may hold a key
-            LOG.warn("{} may belong to another cluster: it is kept as {}", file, kept);
+            LOG.warn("{} may belong to another cluster: it is backed up as {}", file, kept);
         }
         DurableFiles.replace(file, content);
         return true;
@@ -97,10 +98,10 @@ public record HostConfig(Path file) {
 
     private String refusal(long treeVersion, long hostVersion) {
         if (treeVersion == 0) {
-            return "corosync.conf of the tree has no config_version: not taken; add one to its section 'totem'";
+            return "corosync.conf of the tree has no config_version: not applied; add one to its section 'totem'";
         }
         if (treeVersion < hostVersion) {
-            return "corosync.conf of the tree has config_version %d, which is older than %d in %s: not taken; raise the number above that"
+            return "corosync.conf of the tree has config_version %d, which is older than %d in %s: not applied; raise config_version above that number"
                     .formatted(treeVersion, hostVersion, file);
         }
         return hasDirectory()

@@ -53,20 +53,20 @@ public record Invitations(SharedFiles files, InstantSource clock) {
         Optional<Open> open = find(node);
         if (open.isEmpty()) {
             throw new RefusedException(
-                    "this token is not good for node %s: it has no open invitation, and each works once"
+                    "this token is not valid for node %s: the node has no open invitation, and each token works only once"
                             .formatted(node),
                     remedy(node));
         }
         byte[] expected = open.get().secretSha256().getBytes(UTF_8);
         if (!MessageDigest.isEqual(expected, hash(secret).getBytes(UTF_8))) {
             throw new RefusedException(
-                    "this token is not good for node %s: it is not that of its newest invitation"
+                    "this token is not valid for node %s: it does not belong to the node's newest invitation"
                             .formatted(node),
                     remedy(node));
         }
         if (open.get().kind != kind) { // an earlier version does not know what its token says
             throw new UserException(
-                    "this token is for a member without a mount, which that version of jpmxcfs does not know; use the version of the cluster");
+                    "this token is for a member without a mount, which the joining node's jpmxcfs does not support; install the version that the cluster runs");
         }
         Instant expires = Instant.parse(open.get().expires());
         if (!clock.instant().isBefore(expires)) {
@@ -92,7 +92,7 @@ public record Invitations(SharedFiles files, InstantSource clock) {
     }
 
     private static String remedy(String node) {
-        return "make a new one on a member with 'jpmxcfs cluster invite " + node + "'";
+        return "make a new token on a member with 'jpmxcfs cluster invite " + node + "'";
     }
 
     private static String path(String node) {

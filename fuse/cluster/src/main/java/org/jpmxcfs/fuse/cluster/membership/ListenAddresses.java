@@ -65,7 +65,7 @@ final class ListenAddresses {
             stored = address;
             followsConfig = true;
         } catch (IOException e) {
-            LOG.warn("the address to listen on is not stored: {}", e.getMessage());
+            LOG.warn("cannot save the address on which this node listens: {}", e.getMessage());
         }
     }
 
@@ -73,7 +73,7 @@ final class ListenAddresses {
         try {
             return Optional.of(InetAddress.getByName(host));
         } catch (UnknownHostException e) {
-            LOG.warn("not listening on {}: no name service knows it", host);
+            LOG.warn("not listening on {}: the host name cannot be resolved", host);
             return Optional.empty();
         }
     }

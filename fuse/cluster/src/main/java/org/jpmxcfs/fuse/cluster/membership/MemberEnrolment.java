@@ -187,7 +187,7 @@ public record MemberEnrolment(
         for (Member member : conf.members()) {
             if (kind == Kind.WITNESS && member.kind() == kind) {
                 throw new UserException(
-                        "the cluster has a witness already: with a second one, a single node and both would be a majority; remove it first with 'jpmxcfs cluster remove %s'"
+                        "the cluster has a witness already: with a second one, one node and the two witnesses would have quorum; first remove the existing witness with 'jpmxcfs cluster remove %s'"
                                 .formatted(member.name()));
             }
         }
@@ -248,13 +248,13 @@ public record MemberEnrolment(
         for (Member member : conf.members()) {
             if (member.address().equals(address) && member.port() == port) {
                 throw new UserException(
-                        "address %s with port %d is that of %s in cluster %s; choose another --address or --port"
+                        "address %s with port %d is already used by %s in cluster %s; choose another --address or --port"
                                 .formatted(address, port, member.name(), cluster));
             }
         }
         if (used.contains(id) || conf.member(id).isPresent()) {
             throw new UserException(
-                    "node id %d has been given to another node of cluster %s, and none is given twice; choose another --id, or none"
+                    "node id %d has been given to another node of cluster %s, and ids are never reused; choose another --id, or omit the option"
                             .formatted(Integer.toUnsignedLong(id), cluster));
         }
     }

@@ -57,14 +57,14 @@ public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
     private CorosyncConf without(String node, CorosyncConf present) throws IOException {
         if (present.member(node).isEmpty()) {
             throw new UserException(
-                    "cluster %s has no node %s; corosync.conf names those that it has"
+                    "cluster %s has no node %s; corosync.conf lists its nodes"
                             .formatted(
                                     Printable.line(present.clusterName()), Printable.line(node)));
         }
         if (present.members().size() == 1) {
             throw new UserException(
                     node
-                            + " is the only node of its cluster; to make it a node of its own, stop it and run 'jpmxcfs cluster leave --to-local'");
+                            + " is the only node of its cluster; to make it a standalone node, stop it and run 'jpmxcfs cluster leave --to-local'");
         }
         CorosyncConf next = present.withoutNode(node);
         new Invitations(files).close(node);

@@ -50,7 +50,7 @@ public final class PlannedInvitation {
                                 () ->
                                         new RefusedException(
                                                 "corosync.conf does not name this node, " + self,
-                                                "invite on a node that it names"));
+                                                "run the command on a node that corosync.conf lists"));
         this.files = files;
         this.data = new DataDirectory(Path.of(status.daemon().dataDir()));
         this.node = node;
@@ -62,8 +62,9 @@ public final class PlannedInvitation {
         Optional<String> older = order.membersOlderThan(MutationCodec.VERSION_WITH_WITNESSES);
         if (older.isPresent()) {
             throw new RefusedException(
-                    older.get() + ": the version there knows no members without a mount",
-                    "upgrade it first");
+                    older.get()
+                            + ": the jpmxcfs version there does not support members without a mount",
+                    "upgrade jpmxcfs there first");
         }
     }
 

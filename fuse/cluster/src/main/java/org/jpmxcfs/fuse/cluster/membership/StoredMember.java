@@ -56,7 +56,7 @@ public record StoredMember(
         }
         if (!name.equals(nodeName)) {
             files.rename(nodeName);
-            LOG.info("node {} is {} now", name, nodeName);
+            LOG.info("node {} was renamed to {}", name, nodeName);
         }
         return Optional.of(
                 new StoredMember(
@@ -68,7 +68,7 @@ public record StoredMember(
 
     /** Why a member that has served alone does not start without {@code --local}. */
     public static String servedAlone(DataDirectory data) {
-        return "%s: this node has served alone with --local, so that its files may differ from the cluster's: keep using --local, or leave with 'jpmxcfs cluster leave --to-local' and let it join again"
+        return "%s: this node has run standalone with --local, so its files may differ from the cluster's: keep using --local, or leave with 'jpmxcfs cluster leave --to-local' and let it join again"
                 .formatted(data.cluster());
     }
 
@@ -94,7 +94,7 @@ public record StoredMember(
                 return this;
             }
         } catch (UserException e) {
-            LOG.warn("the certificate of this node is not renewed: {}", e.getMessage());
+            LOG.warn("cannot renew the certificate of this node: {}", e.getMessage());
             return this;
         }
         ClusterIdentity renewed = files.load();
@@ -111,7 +111,9 @@ public record StoredMember(
             return;
         }
         files.replace(identity, marks::copyTo, listenAddress, now -> now);
-        LOG.warn("{}: key, certificate and mark were deleted, and are written again", directory);
+        LOG.warn(
+                "{}: this member's key, certificate or Raft state file was deleted; the files were rewritten",
+                directory);
     }
 
     /**
@@ -125,7 +127,7 @@ public record StoredMember(
                 return new InetSocketAddress(address, identity.port());
             }
             LOG.warn(
-                    "{} is no address of this machine now: listening for other nodes on all",
+                    "{} is not an address of this machine now: listening for other nodes on all addresses",
                     listenAddress.get());
         }
         return new InetSocketAddress(identity.port());

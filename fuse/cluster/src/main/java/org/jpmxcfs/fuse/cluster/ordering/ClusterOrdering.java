@@ -68,7 +68,7 @@ public abstract class ClusterOrdering implements Ordering {
 
     /** Why a comparison of the trees cannot begin, if the engine refuses it like this. */
     protected final RefusedException refusalOfVerification(Refusal refusal) {
-        String cannot = "the comparison cannot begin: ";
+        String cannot = "the trees of the nodes cannot be compared: ";
         Optional<String> trouble = sequencer().trouble();
         if (trouble.isPresent()) {
             return new RefusedException(cannot + trouble.get(), "");
@@ -83,10 +83,12 @@ public abstract class ClusterOrdering implements Ordering {
                             cannot + "the members are synchronising", "try again in a minute");
             case TIMED_OUT ->
                     new RefusedException(
-                            cannot + "the cluster has not confirmed it in time", "try again");
+                            cannot + "the cluster has not confirmed the request in time",
+                            "try again");
             default ->
                     new RefusedException(
-                            cannot + "the journal has not stored it", "'jpmxcfs health' says why");
+                            cannot + "the request could not be written to the journal",
+                            "'jpmxcfs health' says why");
         };
     }
 

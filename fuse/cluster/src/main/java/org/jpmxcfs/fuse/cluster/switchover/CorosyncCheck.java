@@ -44,7 +44,7 @@ final class CorosyncCheck {
                 tracker.close();
             }
         } catch (CorosyncCallException e) {
-            return "Corosync is not reached on this node (" + e.getMessage() + "): start it";
+            return "Corosync cannot be reached on this node (" + e.getMessage() + "): start it";
         } catch (TimeoutException | ExecutionException e) {
             return "Corosync of this node does not answer";
         } catch (InterruptedException e) {

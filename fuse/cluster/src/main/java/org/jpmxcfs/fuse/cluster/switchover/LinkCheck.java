@@ -57,7 +57,8 @@ final class LinkCheck implements AutoCloseable {
                             new Listener(),
                             (request, from) ->
                                     CompletableFuture.failedFuture(
-                                            new IOException("this node is no member yet")));
+                                            new IOException(
+                                                    "this node is not a cluster member yet")));
         } catch (IOException e) {
             loop.close();
             throw e;
@@ -101,7 +102,7 @@ final class LinkCheck implements AutoCloseable {
     }
 
     private static String describe(Member node, LinkAddress address, String fault) {
-        return "%s is not reached at %s%s, TCP port %d%s"
+        return "%s cannot be reached at %s%s, TCP port %d%s"
                 .formatted(
                         node.name(),
                         address.host(),

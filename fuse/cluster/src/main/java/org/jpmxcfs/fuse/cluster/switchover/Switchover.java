@@ -41,7 +41,7 @@ public final class Switchover implements AutoCloseable {
 
     private static final long FILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
     private static final String TOO_SHORT =
-            "its journal ends more than 5 million entries before that of another node: remove the node from the cluster, and let it join again after the change";
+            "its journal ends more than 5 million entries before that of another node: remove the node from the cluster, and let it join again after the engine switch";
 
     private final SwitchoverFiles files;
     private final ClusterAuthority authority;
@@ -211,7 +211,7 @@ public final class Switchover implements AutoCloseable {
         }
         if (!isAsked || !locked.decide()) {
             throw new UserException(
-                    "another program has ended this change of the engine; nothing was changed");
+                    "another program has cancelled this engine switch; nothing was changed");
         }
         return true;
     }

@@ -81,7 +81,8 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                     "switchover",
                     LOOK_NANOS,
                     this::look,
-                    (reason, failure) -> LOG.warn("the change of the engine waits: {}", reason));
+                    (reason, failure) ->
+                            LOG.warn("the engine switch cannot proceed yet: {}", reason));
     private final Map<String, CpgGroup> groups = new HashMap<>(); // that this node is in; by thread
     private volatile Seal seal; // null while the tree has no decision
     private volatile long awaitedSinceNanos; // a majority with the engine that is decided
@@ -291,7 +292,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                                         && materializer.tree().find(SwitchoverFiles.REQUEST)
                                                 != null);
         LOG.info(
-                "the cluster may change its engine to {}: this node is {}",
+                "a switch of the cluster's engine to {} was requested: this node is {}",
                 request.engine().title(),
                 trouble.isEmpty() ? "ready" : "not ready: " + trouble);
         answer();
@@ -416,8 +417,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                         ? () -> conversion.join(identity)
                         : conversion::leave);
         LOG.warn(
-                "the cluster has changed its engine while this node was away: this node takes the"
-                        + " tree of another one");
+                "the cluster has changed its engine while this node was offline: this node copies the tree from another node");
     }
 
     /**
@@ -433,8 +433,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                 () -> {
                     if (canReturn(decision)) { // it has stored nothing until its end
                         LOG.warn(
-                                "no majority uses the new engine: this node returns to Corosync,"
-                                        + " like others");
+                                "the new engine was not started by a majority of the nodes: this node returns to Corosync, as other nodes have done");
                         decided(Seal.RECEIVED); // until it is removed
                         conversion.leave();
                     }
@@ -494,7 +493,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                     trouble =
                             host.mayUseCorosync()
                                     ? CorosyncCheck.trouble(nodes)
-                                    : "its daemon is not the machine's own, and does not use Corosync: mount it with --corosync-conf";
+                                    : "the daemon there does not run on the system's data directory, so it does not use Corosync: start it with --corosync-conf";
                 } else {
                     connect(nodes);
                     String firewall =

@@ -98,7 +98,7 @@ class ClusterFilesTest {
         recreate(files);
         Path record = own.resolve("cluster.json");
         change(record, Files.readString(record).replace("\"node1\"", "\"node2\""));
-        assertUnusable(own + "/node.crt is that of another node than cluster.json", files);
+        assertUnusable(own + "/node.crt belongs to a different node than cluster.json", files);
         change(record, "{}");
         assertUnusable(own + "/cluster.json is damaged", files);
         Files.delete(record);
@@ -202,7 +202,7 @@ class ClusterFilesTest {
 
     private static void assertUnusable(String beginning, ClusterFiles files) {
         String message = assertThrows(UserException.class, files::load).getMessage();
-        assertTrue(message.startsWith(beginning + "; put the file back"), message);
+        assertTrue(message.startsWith(beginning + "; restore the file"), message);
         assertTrue(message.contains("rename " + files.directory() + ","), message);
     }
 

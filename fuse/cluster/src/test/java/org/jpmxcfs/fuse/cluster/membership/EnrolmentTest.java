@@ -120,7 +120,7 @@ class EnrolmentTest {
                         null);
 
         // when
-        assertRefused("use the version of the cluster", () -> join(ofOlderVersion));
+        assertRefused("install the version that the cluster runs", () -> join(ofOlderVersion));
         ClusterIdentity witness = join(token);
         ClusterIdentity standby =
                 joining(desk(CLOCK), CLOCK)
@@ -174,9 +174,7 @@ class EnrolmentTest {
 
         // when / then
         assertRefused(
-                "this token is not good for node node2: it has no open invitation, and each"
-                        + " works once; make a new one on a member with"
-                        + " 'jpmxcfs cluster invite node2'",
+                "this token is not valid for node node2: the node has no open invitation, and each token works only once; make a new token on a member with 'jpmxcfs cluster invite node2'",
                 () -> join(token));
     }
 
@@ -194,9 +192,9 @@ class EnrolmentTest {
                         null);
 
         // when / then
-        assertRefused("not that of its newest invitation", () -> join(wrong));
+        assertRefused("not belong to the node's newest invitation", () -> join(wrong));
         assertRefused(
-                "not good for node node3",
+                "not valid for node node3",
                 () ->
                         join(
                                 new Token(
@@ -217,8 +215,7 @@ class EnrolmentTest {
 
         // when / then
         assertRefused(
-                "this token has expired at 2026-11-22T13:00:00Z; make a new one on a member with"
-                        + " 'jpmxcfs cluster invite node2'",
+                "this token has expired at 2026-11-22T13:00:00Z; make a new token on a member with 'jpmxcfs cluster invite node2'",
                 () -> joining(desk(later), later).join(token, 0, Optional.empty(), 5410));
     }
 
@@ -252,7 +249,7 @@ class EnrolmentTest {
                 "node id 1 has been given to another node of cluster home",
                 () -> joining(desk(CLOCK), CLOCK).join(token, 1, Optional.empty(), 5410));
         assertRefused(
-                "address 10.0.0.1 with port 5410 is that of node1 in cluster home",
+                "address 10.0.0.1 with port 5410 is already used by node1 in cluster home",
                 () -> joining(desk(CLOCK), CLOCK).join(token, 0, Optional.of("10.0.0.1"), 5410));
         join(token);
     }
@@ -272,7 +269,7 @@ class EnrolmentTest {
         assertTrue(desk(CLOCK).hasLeft(2));
         assertFalse(desk(CLOCK).hasLeft(3), "nothing is known of it");
         assertRefused(
-                "node id 2 has been given to another node of cluster home, and none is given twice",
+                "node id 2 has been given to another node of cluster home, and ids are never reused",
                 () -> joining(desk(CLOCK), CLOCK).join(token, 2, Optional.empty(), 5410));
         assertEquals(3, join(token).link().nodeId());
     }
@@ -397,8 +394,10 @@ class EnrolmentTest {
                         "node2", token.address(), token.port(), new byte[32], token.secret(), null);
 
         // when / then
-        assertRefused("not understood", () -> join(otherCluster));
-        assertRefused("not understood", () -> new ClusterJoin(token, 5410).identity(new byte[9]));
+        assertRefused("cannot read the join request", () -> join(otherCluster));
+        assertRefused(
+                "cannot read the join request",
+                () -> new ClusterJoin(token, 5410).identity(new byte[9]));
     }
 
     @Test

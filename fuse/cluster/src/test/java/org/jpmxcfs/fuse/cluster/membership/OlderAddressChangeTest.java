@@ -114,7 +114,7 @@ class OlderAddressChangeTest {
     void shouldRefuseASecondLink() throws IOException {
         String reason = assertThrows(UserException.class, () -> change(",10.2.0.1")).getMessage();
 
-        assertTrue(reason.contains("has only link 0"), reason);
+        assertTrue(reason.contains("supports only link 0"), reason);
         assertEquals(CONF, conf());
     }
 

@@ -157,7 +157,7 @@ public final class AuthorExchange implements AutoCloseable {
         try {
             return value.length == 0 ? Optional.empty() : Optional.of(AuthorReport.decode(value));
         } catch (MalformedException e) {
-            LOG.warn("the authors that {} reports are ignored: {}", node, e.getMessage());
+            LOG.warn("ignoring the report of {} on who made its changes: {}", node, e.getMessage());
             return Optional.empty();
         }
     }
@@ -185,14 +185,17 @@ public final class AuthorExchange implements AutoCloseable {
                 store.withdrawPeriods();
             }
         } catch (IOException e) {
-            LOG.debug("the other nodes are not told that this one stops", e);
+            LOG.debug("cannot notify the other nodes that this node is stopping", e);
         } finally {
             isClosed = true;
         }
     }
 
     private static void report(String reason, Exception failure) {
-        LOG.warn("users are not exchanged with the other nodes, trying again: {}", reason, failure);
+        LOG.warn(
+                "cannot exchange the authors of changes with the other nodes, retrying: {}",
+                reason,
+                failure);
     }
 
     /** Which of some nodes report their authors; empty if no other node is among them. */

@@ -86,7 +86,7 @@ final class ConfigReload extends ConfigFollower {
         List<String> outdated = attempt.outdatedNodes();
         return !attempt.refusal.isEmpty() || outdated.isEmpty()
                 ? attempt.refusal
-                : "Corosync of %s runs an older corosync.conf than that with config_version %d: copy %s to it, then run 'systemctl restart corosync' there, as a reload takes over no changed address"
+                : "Corosync on %s uses a corosync.conf older than config_version %d: copy %s there, then run 'systemctl restart corosync' there, because a reload does not apply changed addresses"
                         .formatted(
                                 String.join(", ", outdated),
                                 attempt.comparison.treeVersion(),
@@ -101,13 +101,13 @@ final class ConfigReload extends ConfigFollower {
             Comparison comparison = copy.update(content);
             if (comparison.isOutdated()) {
                 LOG.info(
-                        "{} is as in the tree, config_version {}",
+                        "{} was updated from the tree, config_version {}",
                         copy.file(),
                         comparison.treeVersion());
             }
             if (comparison.isOutdated() && comparison.treeVersion() == comparison.hostVersion()) {
                 LOG.warn(
-                        "corosync.conf was changed without a higher config_version, so that nobody can tell which members run it: raise the number with each change");
+                        "corosync.conf was changed without a higher config_version, so it is unknown which members use the new file: raise the number with each change");
             }
             if (comparison.refusal().isEmpty()) {
                 nodeLoss = NodeLoss.of(content);
@@ -116,7 +116,10 @@ final class ConfigReload extends ConfigFollower {
                 begin(new Attempt(comparison, isOthersChange ? 0 : RELOADS_MAX));
             }
         } catch (IOException e) {
-            begin(refused("%s cannot be made as in the tree: %s".formatted(copy.file(), e)));
+            begin(
+                    refused(
+                            "cannot update %s from the cluster's corosync.conf: %s"
+                                    .formatted(copy.file(), e)));
         }
     }
 

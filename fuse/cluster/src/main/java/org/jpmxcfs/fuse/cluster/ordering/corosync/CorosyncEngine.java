@@ -214,7 +214,9 @@ final class CorosyncEngine implements Sequencer {
                 wakeUps.drainPermits();
             }
         } catch (Throwable broken) {
-            LOG.error("the connections to Corosync are not kept up any more", broken);
+            LOG.error(
+                    "this node has stopped maintaining its connections to Corosync after an unexpected error; restart jpmxcfs",
+                    broken);
         } finally {
             disconnect();
         }

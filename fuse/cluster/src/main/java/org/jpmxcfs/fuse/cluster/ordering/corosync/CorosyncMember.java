@@ -76,7 +76,9 @@ public final class CorosyncMember extends ClusterOrdering {
                     LOG_COPY_NANOS,
                     this::copyLog,
                     (reason, failure) ->
-                            LOG.warn("the cluster log is not recorded, trying again: {}", reason));
+                            LOG.warn(
+                                    "cannot record the cluster log in the journal, retrying: {}",
+                                    reason));
     private List<LogLine> copiedRing = List.of(); // by that task
 
     // A retry must write the same id: a change that has timed out may still be applied.
@@ -243,7 +245,7 @@ public final class CorosyncMember extends ClusterOrdering {
     public void moveLeader() throws RefusedException {
         throw new RefusedException(
                 "this cluster uses Corosync, which has no leader to move",
-                "a node can stop at any time");
+                "any node can be stopped without moving a leader first");
     }
 
     @Override
@@ -310,7 +312,7 @@ public final class CorosyncMember extends ClusterOrdering {
         }
         if (engine.isGone) {
             return engine.quorumTrouble()
-                    + "; if it ends at once, %s is older than on the other nodes: copy it from one of them first, or, if they have removed this node, run 'jpmxcfs node separate'"
+                    + "; if Corosync exits immediately, %s is older than on the other nodes: copy it from one of them first, or, if they have removed this node, run 'jpmxcfs node separate'"
                             .formatted(hostConfig);
         }
         return Stream.of(known.trouble, engine.quorumTrouble(), configTrouble())
@@ -338,7 +340,7 @@ public final class CorosyncMember extends ClusterOrdering {
                 .findFirst()
                 .map(
                         member ->
-                                "its Corosync had config_version %d and the cluster has %d: copy %s to it, then start Corosync there"
+                                "Corosync on that node had config_version %d and the cluster has %d: copy %s to that node, then start Corosync there"
                                         .formatted(member.version(), version, hostConfig))
                 .orElse(null);
     }
@@ -349,7 +351,7 @@ public final class CorosyncMember extends ClusterOrdering {
             return ownEngine.trouble();
         }
         return state.joining.isPending()
-                ? "this node has no tree yet, and takes no changes before it has that of another node"
+                ? "this node has no tree yet, and is read-only until it has received the tree from another node"
                 : configuration.trouble();
     }
 

@@ -133,7 +133,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
     }
 
     synchronized void rejoin(String reason) {
-        LOG.warn("leaving the cluster's group, and joining it again: {}", reason);
+        LOG.warn("leaving the Corosync process group, and joining it again: {}", reason);
         link.drop();
         abandonCallers();
         link.connectAfter(0);
@@ -185,7 +185,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
         if (isFull && followed.isWritable()) {
             isFull = false;
             groupStatus.trouble = "";
-            LOG.info("there is space again: this node joins its cluster again");
+            LOG.info("disk space is available again: this node rejoins its cluster");
         }
         return !isFull;
     }
@@ -251,7 +251,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
             groupStatus.trouble = reason;
             return group -> group.fail(Mode.LEAVE, reason);
         }
-        LOG.error("the tree of this node cannot be kept: {}", reason, e);
+        LOG.error("cannot store or update the tree of this node: {}", reason, e);
         return group -> group.fail(Mode.ERROR, reason);
     }
 
@@ -277,7 +277,11 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
             } else {
                 tree.sparse.clear(); // no row can say that: the zeros are content from now on
                 link.drop();
-                processNext(group -> group.fail(Mode.LEAVE, "a member needs an enlarged file"));
+                processNext(
+                        group ->
+                                group.fail(
+                                        Mode.LEAVE,
+                                        "another member needs a file that was extended by truncate, which requires a new synchronisation"));
             }
         }
 
@@ -298,7 +302,9 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
                 link.drop();
                 abandonCallers();
             } else if (applied.divergence() != Divergence.NONE && group.members().size() > 1) {
-                String reason = "versions of pmxcfs differ in the effect of " + change;
+                String reason =
+                        "pmxcfs versions apply this operation differently, so the trees must be synchronised again: "
+                                + change;
                 // Applying more could put this tree ahead of changes that others acknowledge.
                 isLeaving = applied.divergence() == Divergence.STRUCTURE;
                 processNext(
@@ -333,7 +339,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
                         groupStatus.overwritten(member.nodeId(), count);
                         if (count > 0) {
                             LOG.warn(
-                                    "node {} takes over the tree of this group and loses {} changes that no other member has",
+                                    "node {} replaces its tree with the cluster's tree and loses {} changes that no other member has",
                                     member.nodeText(),
                                     count);
                         }
@@ -399,7 +405,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
             isLeaving = false;
             link.drop();
             if (rejoins) {
-                LOG.warn("leaving the cluster's group, and joining it again: {}", reason);
+                LOG.warn("leaving the Corosync process group, and joining it again: {}", reason);
                 link.connectAfter(isFull ? FULL_PAUSE_NANOS : pauseNanos);
             } else {
                 abandonCallers();

@@ -54,7 +54,7 @@ final class FileGroupStatus {
             GroupMember leader, List<GroupMember> synced, List<GroupMember> all) {
         synchronised(all.size(), leader, 0, 0);
         LOG.info(
-                "synchronising {} members: node {} leads, {} equal to it",
+                "synchronising {} members: node {} provides the tree, and {} of them already have the same tree",
                 all.size(),
                 leader.nodeText(),
                 synced.size());
@@ -92,15 +92,14 @@ final class FileGroupStatus {
         verified = new Verified(isEqual, Instant.now().getEpochSecond(), GroupMember.nodeIds(gone));
         verificationCount++; // last: who sees the count finds its result
         if (isEqual) {
-            LOG.info("verification asked for by node {}: equal", asker.nodeText());
+            LOG.info("verification requested by node {}: the trees are equal", asker.nodeText());
         } else if (!gone.isEmpty()) {
             LOG.warn(
-                    "left the group during a verification, so their trees may have differed: nodes {}",
+                    "some nodes left the Corosync process group during a verification, so their trees may have differed: nodes {}",
                     gone.stream().map(GroupMember::nodeText).toList());
         } else {
             LOG.error(
-                    "verification asked for by node {}: the tree of this node differs, and is replaced"
-                            + " by that of the cluster",
+                    "verification requested by node {}: the tree of this node differs, and is replaced by that of the cluster",
                     asker.nodeText());
         }
     }

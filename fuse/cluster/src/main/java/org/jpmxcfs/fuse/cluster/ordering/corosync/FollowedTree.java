@@ -264,8 +264,7 @@ final class FollowedTree {
 
     private static void warnOfOverwritten(int leader, List<String> overwritten) {
         LOG.warn(
-                "the tree of node {} supersedes {} of this node's tree; they can be brought"
-                        + " back, see 'jpmxcfs history --superseded'",
+                "the tree of node {} supersedes {} in this node's tree; to restore what was overwritten, see 'jpmxcfs history --superseded'",
                 leader,
                 Plural.of(overwritten.size(), "change"));
         overwritten.stream().limit(NAMED_MAX).forEach(name -> LOG.warn("superseded: {}", name));

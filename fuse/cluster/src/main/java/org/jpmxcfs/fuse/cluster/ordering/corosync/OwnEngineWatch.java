@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class OwnEngineWatch {
     private static final Logger LOG = LoggerFactory.getLogger(OwnEngineWatch.class);
     private static final String MISSED =
-            "other nodes have changed to Raft, and this one has files from before that: let it join again, with 'jpmxcfs cluster remove NODE' and 'jpmxcfs cluster invite NODE' there, and 'jpmxcfs cluster join --replace TOKEN' here; first save what only this node has: 'jpmxcfs history' lists its changes";
+            "the other nodes have switched to Raft, but this node's data predates the switch: first save the changes that only this node has ('jpmxcfs history' lists its changes); then let it join again, with 'jpmxcfs cluster remove NODE' and 'jpmxcfs cluster invite NODE' on another node, and 'jpmxcfs cluster join --replace TOKEN' here";
     private static final String UNKNOWN =
             "the cluster may have changed its engine without this node: this node accepts changes after half a minute, or at once when jpmxcfs or pmxcfs runs on %s";
 

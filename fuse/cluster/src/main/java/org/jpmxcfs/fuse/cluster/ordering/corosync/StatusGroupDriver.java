@@ -121,7 +121,7 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
         public void leave(String reason, boolean rejoins, long pauseNanos) {
             link.drop();
             online = Set.of();
-            LOG.warn("leaving the group of the status values: {}", reason);
+            LOG.warn("leaving the Corosync process group that shares node status: {}", reason);
             if (rejoins) {
                 link.connectAfter(pauseNanos);
             }

@@ -45,8 +45,7 @@ record ClusterFacts(
         int quorumLossesLastDay,
         int electionsLastDay) {
     static final String REMOVED =
-            "this node was removed from the cluster; stop it and make it a node of its own with"
-                    + " 'jpmxcfs cluster leave --to-local'";
+            "this node was removed from the cluster; stop it and make it a standalone node with 'jpmxcfs cluster leave --to-local'";
 
     OrderStatus asStatus() {
         RaftStatus cluster =
@@ -142,17 +141,17 @@ record ClusterFacts(
         String unpowered = inDoubt(MemberReport.POWER_FAILURE);
         String outdated = inDoubt(MemberReport.OLDER_DATA);
         if (awaited != null && outdated != null) {
-            return "the data of %s is repaired, an older copy or new, and only %s may have what is missing there: start it; if it is lost permanently, see 'jpmxcfs cluster recover --help'"
+            return "%s may lack changes, because its data was repaired, restored from an older copy or newly created; only %s may have these changes: start jpmxcfs there, or, if that node is lost permanently, see 'jpmxcfs cluster recover --help'"
                     .formatted(outdated, awaited);
         }
         return awaited == null || unpowered == null
                 ? ""
-                : "%s lost power, and %s may have newer changes: if it is not back within a minute, a majority goes on without it"
+                : "%s lost power, and %s may have newer changes: if the latter is not back within a minute, the majority continues without it"
                         .formatted(unpowered, awaited);
     }
 
     private static String wentOn(String name, String missing) {
-        return "%s lost power, and the cluster went on without %s: changes of the last 20 ms before may be lost, of frequently rewritten files the last 5 s (--sync-window), and of locks and the status of HA the last 30 s; the log of %s will name those that only it has"
+        return "%s lost power, and the cluster continued without %s: changes of the last 20 ms before the power failure may be lost (5 s for frequently rewritten files, see --sync-window; 30 s for locks and HA status); the log of %s will list the lost changes when that node returns"
                 .formatted(name, missing, missing);
     }
 

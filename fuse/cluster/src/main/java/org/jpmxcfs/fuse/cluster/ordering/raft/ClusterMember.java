@@ -318,7 +318,7 @@ public final class ClusterMember extends ClusterOrdering {
                 sequencer.status(), id -> linked.containsKey(id) && linked.get(id).isUp());
         if (!sequencer.transferLeadership()) {
             throw new RefusedException(
-                    "no other member has caught up in time to take over",
+                    "no other member has caught up in time to take over as leader",
                     "try again when 'jpmxcfs cluster status' shows no lag");
         }
     }

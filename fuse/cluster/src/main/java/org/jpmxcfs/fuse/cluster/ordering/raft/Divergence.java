@@ -112,7 +112,8 @@ final class Divergence {
         own.clear();
         publishedIndex = 0;
         if (divergent) {
-            LOG.info("the tree of this node was replaced by that of another; it takes part again");
+            LOG.info(
+                    "the tree of this node was replaced by a copy from another node; this node takes part in the cluster again");
         }
         divergent = false;
         unreadable = false;
@@ -215,8 +216,7 @@ final class Divergence {
         undecidedCount++;
         if (undecidedCount == UNDECIDED_MAX) {
             LOG.error(
-                    "the trees of the nodes differ, and no majority agrees on one: compare them with"
-                            + " 'jpmxcfs cluster status --verify', and let the wrong one join again");
+                    "the trees of the nodes differ, and no majority agrees on one: compare them with 'jpmxcfs cluster status --verify', and let the node with the wrong tree join again");
         }
     }
 
@@ -226,8 +226,7 @@ final class Divergence {
             return;
         }
         LOG.error(
-                "{}; it takes no changes until it has the tree of another node, which it asks for."
-                        + " Check memory and disk of this machine",
+                "{}; this node is read-only until it has fetched the tree from another node. Check memory and disk of this machine",
                 reason);
         divergent = true;
         remedy.resync();

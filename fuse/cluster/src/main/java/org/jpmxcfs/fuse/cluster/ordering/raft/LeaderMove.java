@@ -25,7 +25,8 @@ final class LeaderMove {
         if (status.leader() != status.self()) {
             throw new RefusedException(
                     "this node is not the leader",
-                    "run this on %s, which is".formatted(status.nameOf(status.leader())));
+                    "run this on %s, which is the leader"
+                            .formatted(status.nameOf(status.leader())));
         }
         List<Member> others =
                 status.members().stream()

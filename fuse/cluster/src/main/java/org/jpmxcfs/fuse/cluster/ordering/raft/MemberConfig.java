@@ -125,7 +125,7 @@ final class MemberConfig extends ConfigFollower {
                 follow(found);
             }
         } catch (CorosyncException e) {
-            trouble = "corosync.conf is not taken: " + e.getMessage();
+            trouble = "corosync.conf was not applied: " + e.getMessage();
         }
         if (!trouble.isEmpty()) {
             LOG.error(trouble);
@@ -167,7 +167,7 @@ final class MemberConfig extends ConfigFollower {
     private String refusal(CorosyncConf found, CorosyncConf before) {
         boolean isSame = before != null && Arrays.equals(found.toBytes(), before.toBytes());
         if (before != null && !isSame && found.configVersion() <= before.configVersion()) {
-            return "corosync.conf with config_version %d is not newer than %d: not taken; raise the number with each change"
+            return "corosync.conf with config_version %d is not newer than %d: not applied; raise the number with each change"
                     .formatted(found.configVersion(), before.configVersion());
         }
         // Each would be looked for at the address of the other.
@@ -177,7 +177,7 @@ final class MemberConfig extends ConfigFollower {
                 if (isRenamed
                         && other.id() != member.id()
                         && named.apply(other).name().equals(member.name())) {
-                    return "corosync.conf is not taken: it gives node %d the name %s, which is that of node %d; correct the names or ids"
+                    return "corosync.conf was not applied: it gives node %d the name %s, which already belongs to node %d; correct the names or ids"
                             .formatted(
                                     Integer.toUnsignedLong(member.id()),
                                     member.name(),
@@ -191,7 +191,7 @@ final class MemberConfig extends ConfigFollower {
     private static void replace(HostConfig file, byte[] content) {
         try {
             if (file.replace(content)) {
-                LOG.info("{} is now as in the cluster", file.file());
+                LOG.info("{} was updated from the cluster's corosync.conf", file.file());
             }
         } catch (IOException e) {
             LOG.error(

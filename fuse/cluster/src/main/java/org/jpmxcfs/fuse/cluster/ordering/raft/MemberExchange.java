@@ -174,7 +174,7 @@ final class MemberExchange {
     void contradicted(long fromIndex) {
         rejoin.changesLost(fromIndex);
         divergence.requestResync(
-                "CRITICAL: this node has changes that the cluster lacks, from entry %d on, after an older copy of a data directory or a power failure: its tree is kept beside the database"
+                "CRITICAL: this node has changes that the cluster lacks, from entry %d on, because a member lost power or was restored from an older copy: this node's tree is backed up in its data directory"
                         .formatted(fromIndex));
     }
 
@@ -200,7 +200,7 @@ final class MemberExchange {
                                 + verification.index());
             }
         } catch (RuntimeException e) {
-            LOG.error("the trees of the nodes could not be compared; it is tried again", e);
+            LOG.error("the trees of the nodes could not be compared; retrying", e);
         }
         if (reports.hasLinks()) {
             nextRound.set(EXCHANGE_NANOS, System.nanoTime());
@@ -229,7 +229,7 @@ final class MemberExchange {
             announcedNanos = System.nanoTime();
             links.accept(REPORT_KEY, StatusJson.bytes(report));
         } catch (RuntimeException e) {
-            LOG.error("the report of this node was not sent to the other nodes", e);
+            LOG.error("cannot send the status of this node to the other nodes", e);
         }
     }
 

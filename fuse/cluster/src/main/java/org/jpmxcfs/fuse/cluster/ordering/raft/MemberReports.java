@@ -63,7 +63,7 @@ final class MemberReports {
             clocksApart.remove(from);
         } else if (clocksApart.add(from)) {
             LOG.warn(
-                    "{}: times of files and the end of locks go by clocks; set those of all members by one source, such as NTP",
+                    "{}: file times and lock expiry depend on the clocks; synchronise the clocks of all members, for example with NTP",
                     trouble.get());
         }
     }

@@ -97,7 +97,11 @@ final class Rejoin {
         } catch (IOException e) {
             LOG.error("the changes that are lost cannot be listed: {}", e.getMessage());
         }
-        paths.forEach(path -> LOG.error("lost, as the cluster lacks it: a change of {}", path));
+        paths.forEach(
+                path ->
+                        LOG.error(
+                                "lost, because the rest of the cluster does not have it: a change of {}",
+                                path));
     }
 
     /** Invalidates journal and state, and takes part as a node that has just joined. */
@@ -113,10 +117,10 @@ final class Rejoin {
             trouble = "";
         } catch (IOException | RuntimeException e) {
             String why =
-                    "this node needs the tree of another one, and cannot store it yet: "
+                    "this node needs a copy of the tree from another node, but cannot store it yet: "
                             + e.getMessage();
             if (!why.equals(trouble)) {
-                LOG.error("{}; it is tried again", why);
+                LOG.error("{}; retrying", why);
                 trouble = why;
             }
             watch.executeLater(this::attempt, RETRY_MILLIS); // each step can be repeated
@@ -128,7 +132,7 @@ final class Rejoin {
         Path kept = DatedCopy.nameOf(database, Instant.now());
         materializer.copyTo(kept);
         LOG.warn(
-                "the tree that this node gives up is kept as {}; 'jpmxcfs db import' into an empty --data-dir opens it",
+                "the previous tree of this node is backed up as {}; 'jpmxcfs db import' into an empty --data-dir opens it",
                 kept);
         hasLostChanges = false;
     }
@@ -143,8 +147,7 @@ final class Rejoin {
     void resume() throws IOException {
         if (marks.isGivenUp(materializer.tree().appliedIndex())) {
             LOG.warn(
-                    "this node has given up its tree, and that of another one has not come yet: it"
-                            + " takes no changes until then, and what it serves may be outdated");
+                    "this node must replace its tree, and is waiting for a copy from another node: until then it is read-only, and its files may be outdated");
             invalidateState();
         }
     }

@@ -112,7 +112,7 @@ class ConfigReloadTest {
             long pause = reloadTimes.get(i) - reloadTimes.get(i - 1);
             assertTrue(pause > reloadTimes.get(i - 1) - reloadTimes.get(i - 2), "" + reloadTimes);
         }
-        assertTrue(reload.trouble().startsWith("Corosync of b "), reload.trouble());
+        assertTrue(reload.trouble().startsWith("Corosync on b "), reload.trouble());
 
         // when it was restarted
         running.put("b", 2L);

@@ -104,7 +104,7 @@ class MemberConfigTest {
 
         // then
         assertEquals(
-                "corosync.conf is not taken: it gives node 1 the name n2, which is that of node 2; correct the names or ids",
+                "corosync.conf was not applied: it gives node 1 the name n2, which already belongs to node 2; correct the names or ids",
                 follower.trouble());
         assertEquals(2, follower.current().orElseThrow().configVersion());
         assertEquals(List.of(ONE, TWO), configured);
@@ -119,7 +119,7 @@ class MemberConfigTest {
         files.replace(CorosyncConf.PATH, older.toBytes());
         follower.follow();
         String refusal =
-                "corosync.conf with config_version 1 is not newer than 2: not taken; raise the number with each change";
+                "corosync.conf with config_version 1 is not newer than 2: not applied; raise the number with each change";
         assertEquals(refusal, follower.trouble());
 
         // when
