@@ -382,10 +382,10 @@
     if (kind === "permission" && !(before && after)) {
       return [`${name} ${after ? "<ins>is granted again</ins>" : "<del>is revoked</del>"}`];
     } else if (before && after && !byItems) {
-      return [`${name} is set back from ${now} to ${then}`];
+      return [`${name} is reverted from ${now} to ${then}`];
     }
     const effects = [before && `${name} is removed: ${now}`, after && `${name} comes back: ${then}`].filter(Boolean);
-    return effects.length ? effects : [`${name} is set back`];
+    return effects.length ? effects : [`${name} is reverted`];
   }
 
   function effectsHtml(settings, kind) {
@@ -436,7 +436,7 @@
       html += plan.reason ? reasonHtml(plan.reason) : "";
       html += paragraph(`As root on ${plan.source}, this previews the whole undo and asks:`) + commandHtml(plan.command);
     }
-    return html + plan.notes.map(sentence).map(paragraph).join("") || paragraph("No setting has to be set back.");
+    return html + plan.notes.map(sentence).map(paragraph).join("") || paragraph("No setting has to be reverted.");
   }
 
   function wholePreviewHtml(plan) {
@@ -627,7 +627,7 @@
   async function readBack(askPlan) {
     try {
       const missed = (await askPlan()).settings.map((setting) => setting.name);
-      return missed.length ? [`Proxmox has accepted the undo, but has not set back: ${missed.join(", ")}`] : [];
+      return missed.length ? [`Proxmox has accepted the undo, but has not reverted: ${missed.join(", ")}`] : [];
     } catch (error) {
       const isUndone = error.undone || UNDONE_OF_OLDER_NODE.test(error.message);
       return isUndone ? [] : [`The undo was sent, but not checked: ${error.message}`];
@@ -642,7 +642,7 @@
     const remarks = failure
       ? [
           `The undo has stopped: ${failure.error.message}`,
-          `Set back: ${namesIn(done)}. Not set back: ${namesIn(plan.requests.slice(done.length))}.`,
+          `Reverted: ${namesIn(done)}. Not reverted: ${namesIn(plan.requests.slice(done.length))}.`,
         ]
       : await readBack(askPlan);
     const pending = (await request("GET", `${plan.route}/pending`))
@@ -691,7 +691,7 @@
     for (let count = done.length; count > 0; count--) {
       try {
         if (!done[count - 1].back.length) {
-          throw new Error("no request sets it back");
+          throw new Error("the API cannot roll back this step");
         }
         for (const call of done[count - 1].back) {
           await send(call);
@@ -713,7 +713,7 @@
     await pause(RECORDING_MILLIS);
     if (!state.length) {
       const isSame = isEqual((await askPlan().catch(() => ({}))).objects, plan.objects);
-      state.push(done.length ? "Its earlier steps were set back." : "Nothing else was sent.");
+      state.push(done.length ? "Its earlier steps were rolled back." : "Nothing else was sent.");
       state.push(isSame ? "All is as it was before the undo." : "The history shows the present state.");
     }
     const stop = `The undo has stopped at "${plan.steps[index].text}": ${error.message}`;

@@ -184,7 +184,7 @@ class OpenPastTest {
         Optional<String> trouble = plan.carryOut(plan.actions().get(0));
 
         // then
-        assertTrue(trouble.orElseThrow().startsWith("vm 100 is another guest now"));
+        assertTrue(trouble.orElseThrow().startsWith("vm 100 is now a different guest"));
         assertEquals(List.of(), node.files().list("nodes/a/qemu-server"));
     }
 

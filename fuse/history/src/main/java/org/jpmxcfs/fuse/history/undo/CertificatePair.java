@@ -35,13 +35,13 @@ record CertificatePair(String certificate, String key) {
     }
 
     String finding() {
-        return "%s: it does not match its key %s, so undo the change of the other file too"
+        return "%s: the certificate would not match its key %s, so undo the change of the other file too"
                 .formatted(Printable.path(certificate), Printable.path(key));
     }
 
     RefusedException refusal() {
         return new RefusedException(
-                "%s and %s are undone together or not at all"
+                "%s and %s can only be reverted together"
                         .formatted(Printable.path(certificate), Printable.path(key)),
                 "");
     }

@@ -36,7 +36,7 @@ import org.jpmxcfs.materializer.history.BackgroundPaths;
 /** Takes back one change in a draft, as a whole or not at all, by the {@link UndoTable}. */
 final class ChangeUndo {
     /** Begins the reason of a refusal that holds only if Proxmox made the change. */
-    static final String DOUBT = "it is unknown whether Proxmox made it; if so, ";
+    static final String DOUBT = "it is unknown whether Proxmox made the change; if so, ";
 
     /** What all changes of one undo are planned with. */
     record Context(
@@ -76,7 +76,7 @@ final class ChangeUndo {
     private record InEffect(ObjectKey key, String setting, boolean isOtherPending) {
         RefusedException refusal() {
             return new RefusedException(
-                    "%s of %s is still in effect".formatted(setting, key),
+                    "%s of %s still has the value that the change set".formatted(setting, key),
                     isOtherPending
                             ? "another value is pending until the guest restarts"
                             : "change it in Proxmox");
@@ -222,8 +222,8 @@ final class ChangeUndo {
         if (!draft.differsFrom(before) && !notes.isEmpty() && !isAcceptedAsPending(draft)) {
             throw entries.stream().anyMatch(entry -> entry.is(Treatment.PARTLY_REVERSED))
                     ? new RefusedException(
-                            "it has replaced the data on the disks, and no setting differs",
-                            "only a backup brings the earlier data back")
+                            "the change replaced the data on the disks, and there is no setting to revert",
+                            "only a backup can restore the earlier data")
                     : new RefusedException(String.join("; ", notes), "");
         }
         return draft;
@@ -278,7 +278,8 @@ final class ChangeUndo {
                 secrets.add(entry.verdict.text());
             } else if (entry.event instanceof Event.FileChanged
                     && gainsSecret(path, before, after)) {
-                secrets.add(entry.object.key() + ": a line with an earlier secret comes back");
+                secrets.add(
+                        entry.object.key() + ": the undo restores a line with an earlier secret");
             }
         }
         return secrets;

@@ -104,12 +104,13 @@ public final class ChosenSettings {
         List<String> names = namesIn(change);
         if (names.isEmpty()) {
             throw new RefusedException(
-                    "it has no setting that can be undone alone", "undo it as a whole");
+                    "the change has no setting that can be undone alone", "undo the whole change");
         }
         for (String name : chosen) {
             if (!names.contains(name)) {
                 throw new RefusedException(
-                        "'%s' is none of its settings".formatted(Printable.line(name)),
+                        "'%s' is not a setting that the change modified"
+                                .formatted(Printable.line(name)),
                         "choose among " + Printable.line(String.join(", ", names)));
             }
         }
@@ -137,9 +138,9 @@ public final class ChosenSettings {
                 if (other.volume().equals(disk.volume()) && names.add(other.setting())) {
                     if (other.isAttached()) {
                         throw new RefusedException(
-                                "it has also changed %s, with the volume %s"
+                                "the change also modified %s, which uses the same volume %s"
                                         .formatted(other.setting(), other.volume()),
-                                "choose that setting too");
+                                "select that setting too with --setting");
                     }
                     disks.stream()
                             .filter(it -> it.setting().equals(other.setting()))
@@ -175,9 +176,9 @@ public final class ChosenSettings {
             throws RefusedException {
         RefusedException inseparable =
                 new RefusedException(
-                        "the settings of %s cannot be separated"
+                        "the settings of %s cannot be reverted separately"
                                 .formatted(Printable.path(file.path())),
-                        "undo it as a whole, or edit the file by hand");
+                        "undo the whole change, or edit the file by hand");
         ObjectFile before =
                 ObjectFile.read(file.path(), versions.before(file)).orElseThrow(() -> inseparable);
         ObjectFile result =

@@ -156,7 +156,7 @@ final class Dependence {
         String noun = object.kind().isGuest() ? "guest" : "object";
         String what =
                 events.get(events.size() - 1).isCreation()
-                        ? "is another %s now".formatted(noun)
+                        ? "is now a different %s with the same id".formatted(noun)
                         : "was removed";
         obstacles.add(
                 new Obstacle(
@@ -249,7 +249,7 @@ final class Dependence {
         String named = users.stream().limit(USERS_NAMED_MAX).collect(Collectors.joining(", "));
         draft.note(
                 Printable.line(
-                        "%s has been used since by %s%s; its earlier settings apply there too"
+                        "%s has since come into use by %s%s; the reverted settings apply there too"
                                 .formatted(
                                         object,
                                         named,
@@ -277,7 +277,7 @@ final class Dependence {
         throw new DependentChangesException(
                 Printable.line(first.text),
                 first.risk == Risk.SUCCESSOR_INHERITS
-                        ? "make the change in Proxmox if that one is meant"
+                        ? "if you mean the new one, make the change in Proxmox"
                         : "",
                 dependents,
                 first.risk == Risk.ALTERED_OBJECT,

@@ -76,7 +76,7 @@ record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> 
         if (gone.isPresent()) {
             draft.note(
                     Printable.line(
-                            "%s does not come back, because %s was removed since"
+                            "%s is not restored, because %s has since been removed"
                                     .formatted(dropped.key(), gone.get())));
             return;
         }
@@ -91,7 +91,7 @@ record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> 
             try {
                 draft.put(UserFile.PATH, FileReversal.without(dropped, versions));
             } catch (ConflictException conflict) {
-                draft.note(Printable.line(conflict.getMessage() + ", and stays as it is"));
+                draft.note(Printable.line(conflict.getMessage() + ", so it is not reverted"));
             }
         }
     }

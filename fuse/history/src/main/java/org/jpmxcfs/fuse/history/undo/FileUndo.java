@@ -74,7 +74,8 @@ record FileUndo(
                 planMove(before, after);
             } else if (succession().belongsToSuccessor()) {
                 draft.note(
-                        Printable.path(file.path()) + " is that of the present guest, and stays");
+                        Printable.path(file.path())
+                                + " belongs to the guest that now has this id, and is not reverted");
             } else {
                 planFile(presentPath(named), before, after, named);
             }
@@ -153,8 +154,8 @@ record FileUndo(
                 && !named.equals(Optional.of(path))
                 && OwnPortRule.isLost(present, reversal.content())) {
             throw new RefusedException(
-                    "it opened the port by which the members of the cluster reach each other",
-                    "they may lose quorum without that rule");
+                    "the change opened the firewall port through which the members of the cluster reach each other",
+                    "the cluster may lose quorum without that firewall rule");
         }
         if (change.head().isDirectEdit()) {
             draft.noteWay(path, true); // the API may not know what the edit has made unreadable
@@ -241,7 +242,7 @@ record FileUndo(
     private void moveBack(GuestPath guest, GuestPath former) throws IOException {
         if (context.target().lacksNode(former.node())) {
             draft.addFinding(
-                    "%s: %s is no node of the cluster"
+                    "%s: %s is not a node of the cluster"
                             .formatted(ObjectFile.keyOf(guest), former.node()));
         }
         Optional<byte[]> content = draft.content(guest.toString());

@@ -136,7 +136,7 @@ final class GuestAdvice {
             origin = nodeOf(moves.get(--first).pathBefore());
         }
         if (first == moves.size() && !migration.from().equals(node)) {
-            throw without("it has moved on to " + node);
+            throw without("the guest has since moved to " + node);
         } else if (!origin.equals(node)) {
             throw migration(guest, moves.get(first));
         }
@@ -161,7 +161,8 @@ final class GuestAdvice {
                         .map(volume -> storages.find(Disk.storageOf(volume)))
                         .anyMatch(storage -> storage.filter(StorageTypes::isShared).isEmpty());
         if (hasLocalDisks && head.isEdit()) {
-            return without("its local disks did not follow; stop it, and repeat the undo");
+            return without(
+                    "the local disks of the guest were not moved with its configuration; stop the guest, and repeat the undo");
         } else if (hasLocalDisks && guest.isVm()) {
             arguments.add("--with-local-disks");
         }
@@ -173,7 +174,10 @@ final class GuestAdvice {
         requireUnlocked(guest);
         return new AdvisedException(
                 verdict.text(),
-                new Advice(List.of(guest.command("migrate", arguments)), "moves it back", true));
+                new Advice(
+                        List.of(guest.command("migrate", arguments)),
+                        "moves the guest back",
+                        true));
     }
 
     /** For each storage of the guest that its former node lacks, the one that it used there. */
@@ -209,7 +213,7 @@ final class GuestAdvice {
         if (!hasLasted(
                 guest,
                 it -> it.file().find(key).isPresent() && snapshotTime(it, key).equals(time))) {
-            throw without("it was deleted, and a later snapshot has its name");
+            throw without("that snapshot was deleted, and a later snapshot has the same name");
         }
         throw advice(guest, List.of(guest.command("delsnapshot", List.of(name))), "removes it");
     }
@@ -240,7 +244,7 @@ final class GuestAdvice {
         throw advice(
                 guest,
                 List.of(guest.command("set", List.of("--" + slot, from.value()))),
-                "attaches the old volume, without those data");
+                "attaches the old volume, which lacks the newer data");
     }
 
     private RefusedException moveBack(Guest guest, Disk from, Disk to) throws IOException {
@@ -252,10 +256,10 @@ final class GuestAdvice {
         } else if (guest.isVm() && isConverted) {
             arguments.addAll(List.of("--format", format(from)));
         } else if (guest.isVm() && from.storage().equals(to.storage())) {
-            return without("Proxmox moves no disk within a storage");
+            return without("Proxmox cannot move a disk within the same storage");
         }
         boolean needsStop = !guest.isVm() || slot.startsWith("tpmstate");
-        return move(guest, arguments, needsStop, List.of(), "moves it back");
+        return move(guest, arguments, needsStop, List.of(), "moves the disk back");
     }
 
     private static String format(Disk disk) {
@@ -271,11 +275,11 @@ final class GuestAdvice {
         Disk disk = lasting(target, event.to());
         String slot = event.from().setting();
         if (!source.path().node().equals(target.path().node())) {
-            return without("it can only go back while both guests are on one node");
+            return without("the disk can only be reassigned while both guests are on one node");
         } else if (source.settings.get(slot).isPresent()) {
             return without("%s of %s is in use again".formatted(slot, event.source()));
         } else if (target.settings.isInSnapshot(disk.volume())) {
-            return without("it cannot go back while a snapshot has it");
+            return without("the disk cannot be reassigned while a snapshot uses it");
         }
         requireUnlocked(source);
         List<String> arguments =
@@ -285,7 +289,12 @@ final class GuestAdvice {
                         event.source().name(),
                         target.isVm() ? "--target-disk" : "--target-volume",
                         slot);
-        return move(target, arguments, disk.isAttached(), bootAgain(source, slot), "gives it back");
+        return move(
+                target,
+                arguments,
+                disk.isAttached(),
+                bootAgain(source, slot),
+                "reassigns the disk to its previous guest");
     }
 
     /** Proxmox takes a disk that leaves a VM out of its boot order, and does not put it back. */
@@ -330,7 +339,9 @@ final class GuestAdvice {
             commands.add(guest.command("start", List.of()));
         }
         return advice(
-                guest, commands, isRunning.isEmpty() ? effect + " while it is stopped" : effect);
+                guest,
+                commands,
+                isRunning.isEmpty() ? effect + " while the guest is stopped" : effect);
     }
 
     private Disk attached(Guest guest, Disk then) throws IOException {

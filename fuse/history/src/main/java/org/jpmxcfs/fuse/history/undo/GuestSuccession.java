@@ -33,11 +33,12 @@ record GuestSuccession(
         }
         ObjectKey key = ObjectFile.keyOf(guest);
         if (isRestored && isSame) {
-            draft.note(key + " was restored from its backup since, and keeps that configuration");
+            draft.note(
+                    key + " has since been restored from its backup, and keeps that configuration");
         } else {
             draft.note(key + " exists again, and keeps its present configuration");
             draft.addFinding(
-                    "%s: it is unknown whether change %s has restored this very guest"
+                    "%s: it is unknown whether change %s restored the same guest or created a different one with the same id"
                             .formatted(key, creation.get().head().label()));
         }
         return true;

@@ -106,7 +106,8 @@ final class NewFindings {
 
     private static void add(String finding, boolean returns, Draft draft, List<String> findings) {
         if (returns) {
-            draft.note("a finding from before the change returns: " + finding);
+            draft.note(
+                    "the undo also restores a problem that existed before the change: " + finding);
         } else {
             findings.add(finding);
         }
@@ -142,7 +143,7 @@ final class NewFindings {
             for (String path : SecretOwners.pathsOf(edit.key())) {
                 if (SecretOwners.in(path, draft.content(path)).contains(edit.key())) {
                     findings.add(
-                            "file %s: its secret would go to the next %s"
+                            "file %s: the secret of the removed %s would remain in this file, and be inherited if that name is created again"
                                     .formatted(
                                             Printable.path(path),
                                             Printable.line(edit.key().toString())));
@@ -156,9 +157,9 @@ final class NewFindings {
         List<String> named = findings.subList(0, Math.min(NAMED_MAX, findings.size()));
         int more = findings.size() - named.size();
         return new RefusedException(
-                "it would add %s (%s%s)"
+                "the undo would cause %s (%s%s)"
                         .formatted(
-                                findings.size() == 1 ? "a finding" : "findings",
+                                findings.size() == 1 ? "a problem" : "problems",
                                 String.join(" | ", named),
                                 more > 0 ? " | %d more".formatted(more) : ""),
                 "");
@@ -169,7 +170,7 @@ final class NewFindings {
         Map<String, String> settings = settings(draft.present(guest.toString()));
         String name = ObjectFile.keyOf(guest).toString();
         if (isSet(settings, "protection")) {
-            findings.add(name + ": it is protected from removal");
+            findings.add(name + ": the guest is protected from removal");
         }
         addFirewall(draft, guest.firewall(), findings);
         if (isSet(settings, "template")) {
@@ -178,7 +179,7 @@ final class NewFindings {
                 if (Disk.in(settings(draft.content(other.toString()))).stream()
                         .anyMatch(disk -> isLinked(disk, bases))) {
                     findings.add(
-                            "%s: it is a linked clone of %s"
+                            "%s: this guest is a linked clone of %s, which the undo would remove"
                                     .formatted(ObjectFile.keyOf(other), name));
                 }
             }
@@ -203,7 +204,7 @@ final class NewFindings {
                             uses(guest, earlier(guest.id()), card)
                                     && uses(other, earlier(other.id()), card);
                     add(
-                            "%s: %s uses its network card %s"
+                            "%s: %s already uses the same MAC address %s"
                                     .formatted(
                                             ObjectFile.keyOf(guest), ObjectFile.keyOf(other), card),
                             returns,
@@ -231,7 +232,7 @@ final class NewFindings {
                         .findFirst();
         if (id.isPresent() && draft.guest(id.getAsLong()).isEmpty()) {
             add(
-                    "%s: it would apply to the next guest with the id %d"
+                    "%s: this firewall file would have no guest, and would apply to any future guest with the id %d"
                             .formatted(path, id.getAsLong()),
                     earlier().containsKey(path) && earlier(id.getAsLong()).isEmpty(),
                     draft,

@@ -239,7 +239,7 @@ final class SelectionUndo {
             }
             GuestPath destroyed = GuestPath.parse(file.path());
             String reason =
-                    "it has replaced %s, which cannot come back (%s)"
+                    "this guest replaced %s, which cannot be restored (%s)"
                             .formatted(ObjectFile.keyOf(destroyed), refused.reason());
             changes.stream()
                     .takeWhile(later -> later.head().number() > staying.head().number())
@@ -355,7 +355,7 @@ final class SelectionUndo {
                     .filter(object -> TreePaths.isSecret(object.file().path()))
                     .forEach(object -> stayingSecrets.putIfAbsent(object.key(), change.head()));
             throw new RefusedException(
-                    "it was left out because of a secret (%s)"
+                    "the change must be undone separately because of a secret (%s)"
                             .formatted(String.join(" | ", secrets)),
                     "");
         }
@@ -382,8 +382,7 @@ final class SelectionUndo {
                 ChangeHead other = stayingSecrets.get(edit.key());
                 if (other != null && edit.effect() == ObjectChange.Effect.ADDED) {
                     throw new RefusedException(
-                            "%s and its secret are undone together or not at all"
-                                    .formatted(edit.key()),
+                            "%s and its secret can only be restored together".formatted(edit.key()),
                             "see change " + other.label());
                 }
             }
@@ -415,7 +414,7 @@ final class SelectionUndo {
             throw new RefusedException(
                     guest.creation.equals(change.head())
                             ? stayingGuests.get(guest)
-                            : "%s is not removed, and stays as it is; see change %s"
+                            : "%s cannot be removed, so the changes to it are skipped; see change %s"
                                     .formatted(guest.life.key(), guest.creation.label()),
                     "");
         }

@@ -109,7 +109,10 @@ final class SingleUndo {
         for (GuestPath guest : present.guests()) {
             if (draft.broughtBack(guest.id()).isPresent() && draft.guest(guest.id()).isPresent()) {
                 throw new RefusedException(
-                        "an earlier guest would take the place of " + ObjectFile.keyOf(guest), "");
+                        "the undo would replace "
+                                + ObjectFile.keyOf(guest)
+                                + " with an earlier guest that had the same id",
+                        "");
             }
         }
     }
@@ -135,7 +138,9 @@ final class SingleUndo {
                 continue;
             } else if (dependents.size() == Dependence.DEPENDENTS_MAX) {
                 throw new RefusedException(
-                        "more than %d changes depend on it".formatted(dependents.size()), "");
+                        "more than %d later changes depend on this change"
+                                .formatted(dependents.size()),
+                        "");
             }
             dependents.put(number, context.view().unabridged(number).orElseThrow());
         }
@@ -147,8 +152,8 @@ final class SingleUndo {
         UndoOptions options = context.options();
         String text =
                 refused.reason().startsWith(ChangeUndo.DOUBT)
-                        ? "if an editor did, %s writes it back"
-                        : "%s undoes it all the same";
+                        ? "if the file was edited by hand, %s reverts the edit"
+                        : "%s undoes the change anyway";
         Optional<Way> way =
                 options.isForced()
                         ? Optional.empty()
@@ -166,7 +171,8 @@ final class SingleUndo {
     private DependentChangesException withOffer(DependentChangesException refused)
             throws IOException {
         UndoOptions options = context.options();
-        Optional<Way> alone = way(change, named, options.withForce(true), "%s undoes it alone");
+        Optional<Way> alone =
+                way(change, named, options.withForce(true), "%s undoes only this change");
         Optional<Way> together = together(refused);
         Optional<Way> first = together.isPresent() ? Optional.empty() : sharedSettingsFirst();
         String remedy =
@@ -189,7 +195,10 @@ final class SingleUndo {
             return offer(
                     plan,
                     context.options().withCascade(true).withForce(!plan.findings().isEmpty()),
-                    "%s undoes " + (dependents.size() == 1 ? "both" : "it with " + labels()));
+                    "%s undoes "
+                            + (dependents.size() == 1
+                                    ? "both"
+                                    : "this change together with " + labels()));
         } catch (RefusedException cascadeRefused) {
             return Optional.empty();
         }
@@ -217,7 +226,10 @@ final class SingleUndo {
             return Optional.empty();
         }
         return way(
-                newest, Optional.empty(), options.withSettings(shared), "%s takes that back first");
+                newest,
+                Optional.empty(),
+                options.withSettings(shared),
+                "%s reverts the conflicting settings of the later change first");
     }
 
     /** Plans another undo command, and offers it unless it is refused. */

@@ -49,7 +49,7 @@ public record UndoPlan(
 
     /** The note of a selection without changes. */
     public static final String NO_MATCH =
-            "no change matches the selection; 'jpmxcfs history' lists all";
+            "no change matches the selection; 'jpmxcfs history' lists all changes";
 
     /** A change that stays, with the reason and the remedy. */
     public record Skipped(ChangeHead change, RefusedException refusal) {

@@ -85,7 +85,8 @@ public final class UndoPlanner {
         if (part.isEmpty()) {
             throw new RefusedException(
                     "%s has no change %d".formatted(Printable.path(subject.path()), number),
-                    "'jpmxcfs history %s' lists them".formatted(Printable.path(subject.path())));
+                    "'jpmxcfs history %s' lists its changes"
+                            .formatted(Printable.path(subject.path())));
         }
         return subject instanceof Subject.OfGuest
                 ? plan(whole.orElseThrow(), Optional.empty())
@@ -100,7 +101,8 @@ public final class UndoPlanner {
     private Change find(long number) throws IOException {
         if (number > past.timeline().lastIndex()) {
             throw new UserException(
-                    "there is no change %d yet; 'jpmxcfs history' lists them".formatted(number));
+                    "there is no change %d yet; 'jpmxcfs history' lists the changes"
+                            .formatted(number));
         }
         past.timeline().requireHeld(number);
         return view.unabridged(number)
@@ -108,7 +110,7 @@ public final class UndoPlanner {
                         () ->
                                 new RefusedException(
                                         "there is no change " + number,
-                                        "'jpmxcfs history' lists them"));
+                                        "'jpmxcfs history' lists the changes"));
     }
 
     /** A change of a file that the view leaves out, such as the state of a service. */

@@ -26,7 +26,7 @@ import org.jpmxcfs.log.model.TreePaths;
  */
 record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean isState)
         implements Event.Visitor<Verdict> {
-    static final String OTHER_MEMBERS = "it changed the members of the cluster";
+    static final String OTHER_MEMBERS = "the change modified the membership of the cluster";
 
     // --- any object ------------------------------------------------------------------------------
 
@@ -65,7 +65,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
         return new Verdict(
                 Treatment.LEFT,
                 "Proxmox has dropped an invalid part of " + object.key(),
-                event.cause().map("that follows from change %s"::formatted).orElse(""));
+                event.cause().map("this was caused by change %s"::formatted).orElse(""));
     }
 
     /** An edit has no effect outside its file, until a guest is started with that. */
@@ -76,12 +76,12 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
             return ofOperation.treatment() == Treatment.PARTLY_REVERSED
                     ? new Verdict(
                             Treatment.PARTLY_REVERSED,
-                            "if Proxmox made it, " + ofOperation.text(),
+                            "if Proxmox made the change, " + ofOperation.text(),
                             "")
                     : ofOperation;
         } else if (event.operation() instanceof Event.Migrated move) {
             return Verdict.refused(
-                    "the file of %s was moved to %s, and it may run there"
+                    "the configuration file of %s was moved to %s, and the guest may be running there"
                             .formatted(object.key(), move.to()),
                     "");
         }
@@ -97,7 +97,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
         }
         return new Verdict(
                 Treatment.LEFT,
-                object.key() + " keeps the uid that it got while it had none",
+                object.key() + " keeps its new uid, because it had no uid before this change",
                 "undo the change that removed its earlier uid");
     }
 
@@ -134,13 +134,16 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     @Override
     public Verdict migrated(Event.Migrated event) {
         return Verdict.refused(
-                "%s was migrated to %s, and may run there".formatted(object.key(), event.to()), "");
+                "%s was migrated to %s, and may be running there"
+                        .formatted(object.key(), event.to()),
+                "");
     }
 
     @Override
     public Verdict snapshotTaken(Event.SnapshotTaken event) {
         return Verdict.refused(
-                "the snapshot %s of %s has data on a storage".formatted(event.name(), object.key()),
+                "the snapshot %s of %s has data on a storage, which an undo does not delete"
+                        .formatted(event.name(), object.key()),
                 "");
     }
 
@@ -158,7 +161,8 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
 
     @Override
     public Verdict madeTemplate(Event.MadeTemplate event) {
-        return Verdict.refused(object.key() + " has become a template, and its disks with it", "");
+        return Verdict.refused(
+                object.key() + " was converted to a template, and its disks to base images", "");
     }
 
     @Override
@@ -180,14 +184,17 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     public Verdict cloudInitRegenerated(Event.CloudInitRegenerated event) {
         return new Verdict(
                 Treatment.LEFT,
-                "the cloud-init drive of %s was written from its settings".formatted(object.key()),
+                "the cloud-init drive of %s was only regenerated, so there is no setting to revert"
+                        .formatted(object.key()),
                 "");
     }
 
     @Override
     public Verdict bookkeeping(Event.Bookkeeping event) {
         return new Verdict(
-                Treatment.LEFT, "Proxmox has only updated its own notes on " + object.key(), "");
+                Treatment.LEFT,
+                "Proxmox has only updated its internal metadata of " + object.key(),
+                "");
     }
 
     // --- disks of guests -------------------------------------------------------------------------
@@ -235,7 +242,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     @Override
     public Verdict diskReassigned(Event.DiskReassigned event) {
         return Verdict.refused(
-                "%s of %s was given to %s, and renamed"
+                "%s of %s was reassigned to %s, and renamed"
                         .formatted(event.from().setting(), event.source(), event.target()),
                 "");
     }
@@ -271,7 +278,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     @Override
     public Verdict sdnApplied(Event.SdnApplied event) {
         return unlessNamed(
-                "it applied SDN, and the network would not follow its record",
+                "the change applied the SDN configuration, and reverting the file would not reconfigure the network",
                 "undo the changes of zones, VNets and subnets instead");
     }
 
@@ -315,7 +322,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
         String path = Printable.path(object.file().path());
         return new Verdict(
                 Treatment.LEFT,
-                path + " is runtime state that Proxmox maintains, and stays as it is",
+                path + " is runtime state that Proxmox maintains, and is not reverted",
                 "");
     }
 
@@ -326,7 +333,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     private Verdict dataStay(String source) {
         return new Verdict(
                 Treatment.PARTLY_REVERSED,
-                "%s: the data of its disks stay those of %s; only a backup brings the others back"
+                "%s: its disks keep the data from %s; only a backup can restore the earlier data"
                         .formatted(object.key(), source),
                 "");
     }
@@ -358,7 +365,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     private Verdict returningSecret(String noun) {
         return new Verdict(
                 Treatment.RETURNS_SECRET,
-                "%s: its earlier %s comes back".formatted(object.key(), noun),
+                "%s: the undo restores its earlier %s".formatted(object.key(), noun),
                 "");
     }
 

@@ -76,7 +76,7 @@ final class Cleanups {
                     found.add(new CleanedUp(dropped, Optional.empty(), Optional.empty()));
                     notes.accept(
                             Printable.line(
-                                    "%s: %s does not come back; it was written by hand in change %s"
+                                    "%s: %s is not restored; it was written by hand in change %s"
                                             .formatted(key, line.name(), writer.get().label())));
                 }
             }

@@ -129,7 +129,7 @@ class ChosenSettingsTest {
             textBlock =
                     """
                     cores: 2|onboot: 1; cores: 4; core; choose among cores, onboot
-                    cores: 2; cores: 4|lock: backup; lock; is none of its settings
+                    cores: 2; cores: 4|lock: backup; lock; is not a setting that the change modified
                     cores: 2|scsi1: DISK; cores: 4|virtio1: DISK; scsi1; also changed virtio1
                     cores: 2|scsi1: DISK,size=1G; cores: 4|scsi1: DISK,size=2G; scsi1; cannot shrink
                     cores: 2|unused0: DISK; cores: 4; unused0; was destroyed
@@ -147,8 +147,8 @@ class ChosenSettingsTest {
         long creation = bench.save(GUEST, BEFORE + "\n[PENDING]\ncores: 4\n");
         long removal = bench.save("storage.cfg", "");
 
-        assertTrue(refusal(creation, "cores").endsWith("undo it as a whole"));
-        assertTrue(refusal(removal, "content").endsWith("undo it as a whole"));
+        assertTrue(refusal(creation, "cores").endsWith("undo the whole change"));
+        assertTrue(refusal(removal, "content").endsWith("undo the whole change"));
     }
 
     @Test

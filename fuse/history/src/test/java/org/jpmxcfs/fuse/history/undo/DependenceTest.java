@@ -61,7 +61,7 @@ class DependenceTest {
         long removed = save(FIREWALL, "[RULES]");
         long created = save(FIREWALL, later + "~[RULES]");
 
-        assertContains("is another object now", bench.refusal(deleted));
+        assertContains("is now a different object now", bench.refusal(deleted));
         assertFalse(bench.plan(true, undo -> undo.of(deleted)).findings().isEmpty());
         cascade(deleted, created, removed);
 
@@ -80,7 +80,7 @@ class DependenceTest {
         DependentChangesException refused = refusal(enabled);
         assertEquals(List.of(added), numbers(refused.dependents()));
         assertEquals(
-                "'jpmxcfs undo %s --force' undoes it alone".formatted(bench.label(enabled)),
+                "'jpmxcfs undo %s --force' undoes only this change".formatted(bench.label(enabled)),
                 refused.remedy());
         assertEquals(List.of(enabled), numbers(refused.offer().orElseThrow().changes()));
 
@@ -152,7 +152,7 @@ class DependenceTest {
 
         UndoPlan plan = bench.plan(undo -> undo.of(edit));
 
-        assertContains("has been used since by " + user, plan.notes().toString());
+        assertContains("has since come into use by " + user, plan.notes().toString());
         assertTrue(bench.carryOut(plan).done());
         expected.forEach(
                 (file, text) -> assertEquals(text, assertDoesNotThrow(() -> bench.text(file))));
@@ -168,7 +168,7 @@ class DependenceTest {
 
         assertTrue(refused.offer().isEmpty());
         assertEquals(
-                "'jpmxcfs undo %s --setting=cores' takes that back first"
+                "'jpmxcfs undo %s --setting=cores' reverts the conflicting settings of the later change first"
                         .formatted(bench.label(later)),
                 refused.remedy());
         bench.carryOut(
@@ -293,7 +293,7 @@ class DependenceTest {
         long first = save(USERS, BEN);
         save(USERS, BEN + "group:ops:::");
         long undo = bench.undo(save(USERS, BEN));
-        assertContains("group ops is another", bench.refusal(revoked));
+        assertContains("group ops is now a different", bench.refusal(revoked));
 
         bench.undo(undo);
         bench.undo(first);
@@ -376,7 +376,9 @@ class DependenceTest {
         UndoPlan forced = cascading(true, created);
 
         // The detached disk stays on the storage.
-        assertContains("with " + bench.label(added) + ": it would add a finding", refused.reason());
+        assertContains(
+                "with " + bench.label(added) + ": the undo would cause a finding",
+                refused.reason());
         assertEquals(List.of(added, created), numbers(forced.changes()));
         assertContains("names storage nas", forced.findings().toString());
     }
@@ -408,7 +410,7 @@ class DependenceTest {
 
         assertTrue(refusal(revoked).offer().isEmpty());
         assertContains(
-                "would take the place of vm 103",
+                "would replace vm 103",
                 assertThrows(RefusedException.class, () -> cascading(true, revoked)).reason());
     }
 
@@ -420,7 +422,7 @@ class DependenceTest {
         }
 
         assertContains(
-                "more than 100 changes depend on it",
+                "more than 100 later changes depend on this change",
                 assertThrows(RefusedException.class, () -> cascading(false, first)).reason());
     }
 
@@ -432,7 +434,7 @@ class DependenceTest {
         save("nodes/a/qemu-server/104.conf", "cores: 1");
         save("nodes/a/qemu-server/105.conf", "net0: virtio=BC:24:11:00:00:01");
 
-        assertContains("it would add a finding", bench.refusal(fixed));
+        assertContains("the undo would cause a finding", bench.refusal(fixed));
     }
 
     @ParameterizedTest(name = "{3}")
@@ -453,7 +455,9 @@ class DependenceTest {
         UndoPlan plan = bench.plan(undo -> undo.of(change));
 
         assertEquals(List.of(), plan.findings());
-        assertContains("a finding from before the change returns", plan.notes().toString());
+        assertContains(
+                "the undo also restores a problem that existed before the change",
+                plan.notes().toString());
         assertContains(finding, plan.notes().toString());
     }
 

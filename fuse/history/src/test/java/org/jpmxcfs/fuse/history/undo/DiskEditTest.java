@@ -86,8 +86,8 @@ class DiskEditTest {
     void shouldNeedForceIfTheNewSourceMayHaveData(String old, String next) throws IOException {
         long edit = sed(CT, old, next);
 
-        assertContains("lacks what was written since", bench.refusal(edit));
-        assertContains("a disk or snapshot stays as it is", restore(CT).toString());
+        assertContains("lacks the data written since", bench.refusal(edit));
+        assertContains("a disk or snapshot cannot be restored", restore(CT).toString());
         assertContains(next, bench.text(CT));
         bench.carryOut(bench.plan(true, undo -> undo.of(edit)));
         assertContains(original.get(CT), bench.text(CT));
@@ -121,7 +121,7 @@ class DiskEditTest {
 
         assertContains("--force", bench.refusal(edit));
         assertContains(
-                "lacks what was written since",
+                "lacks the data written since",
                 bench.plan(true, undo -> undo.of(edit)).findings().toString());
     }
 
@@ -154,7 +154,7 @@ class DiskEditTest {
         bench.save("ben@pve", CT, "lock: backup\n" + bench.text(CT));
         Map<String, String> renamed = bench.tree();
 
-        assertContains("ct 104 stays on storage quick", restore("").toString());
+        assertContains("ct 104 still uses storage quick", restore("").toString());
         bench.carryOut(
                 bench.plan(undo -> undo.ofAll(sinceStart(), SelectionPlan.Retry.NONE).plan()));
 
@@ -167,7 +167,7 @@ class DiskEditTest {
         bench.save(CT, bench.text(CT).replace("fast", "big"));
         Map<String, String> moved = bench.tree();
 
-        assertContains("ct 104 stays on storage big", restore("").toString());
+        assertContains("ct 104 still uses storage big", restore("").toString());
         assertEquals(moved, bench.tree());
     }
 

@@ -65,7 +65,7 @@ class GuestAdviceTest {
         assertTrue(bench.plan(undo -> undo.of(first)).isEmpty());
         long second = task("qmsnapshot", SNAPSHOT);
 
-        assertNoCommand("a later snapshot has its name", first);
+        assertNoCommand("a later snapshot has the same name", first);
         assertEquals(List.of("a: qm delsnapshot 103 s1"), commands(second));
     }
 
@@ -84,14 +84,14 @@ class GuestAdviceTest {
         for (long change : List.of(moved, taken, migrated)) {
             assertNoCommand("that guest no longer exists", change);
         }
-        assertNoCommand("is another guest now", locked);
+        assertNoCommand("is now a different guest", locked);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "vzdump, lock: backup, its own notes on vm 103",
-        "qmtemplate, template: 1, and its disks with it",
-        "qm, unused0: nas:103/vm-103-disk-7.raw, destroys its data with that entry"
+        "vzdump, lock: backup, its internal metadata of vm 103",
+        "qmtemplate, template: 1, and its disks to base images",
+        "qm, unused0: nas:103/vm-103-disk-7.raw, would destroy its data if that entry were removed"
     })
     void shouldGiveTheReasonAloneIfNoCommandLeadsBack(String task, String line, String reason)
             throws IOException {
@@ -124,7 +124,8 @@ class GuestAdviceTest {
         long moved = task("qmmove", ON_THIN.replace("scsi0", "tpmstate0"));
 
         assertContains(
-                "tpmstate0 nas' on a moves it back while it is stopped", bench.refusal(moved));
+                "tpmstate0 nas' on a moves the disk back while the guest is stopped",
+                bench.refusal(moved));
     }
 
     @Test
@@ -203,7 +204,7 @@ class GuestAdviceTest {
     void shouldNotMigrateAGuestThatHasMovedOnOrIsBack() throws IOException {
         long first = migrate(103, "a", "b");
         migrate(103, "b", "c");
-        assertNoCommand("it has moved on to c", first);
+        assertNoCommand("the guest has since moved to c", first);
 
         migrate(103, "c", "a");
 

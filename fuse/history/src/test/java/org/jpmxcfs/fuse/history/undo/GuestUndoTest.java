@@ -60,7 +60,8 @@ class GuestUndoTest {
         long bad = bench.save(ON_A, "cores: 9\n");
         long migration = migrate();
 
-        assertContains("'qm migrate 103 a --online' on b moves it back", bench.refusal(migration));
+        assertContains(
+                "'qm migrate 103 a --online' on b moves the guest back", bench.refusal(migration));
         bench.undo(bad);
         assertEquals(Map.of(ON_B, "cores: 2\n"), bench.tree());
         for (String path : List.of("", ON_A, ON_B, "nodes/a", "nodes/b")) {
@@ -92,10 +93,10 @@ class GuestUndoTest {
         long destruction = bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A));
         bench.save(ON_B, "cores: 4\nname: new\n");
 
-        assertContains("vm 103 is another guest now", bench.refusal(edit));
-        assertContains("vm 103 is another guest now", bench.refusal(destruction));
+        assertContains("vm 103 is now a different guest", bench.refusal(edit));
+        assertContains("vm 103 is now a different guest", bench.refusal(destruction));
         RestorationPlan plan = bench.restoration("", first, false);
-        assertContains("is another guest now", plan.carryOut(plan.actions().get(0)).orElse(""));
+        assertContains("is now a different guest", plan.carryOut(plan.actions().get(0)).orElse(""));
         assertEquals(Map.of(ON_B, "cores: 4\nname: new\n"), bench.tree());
     }
 
@@ -185,7 +186,7 @@ class GuestUndoTest {
 
         long detached = bench.save(ON_A, "unused0: " + DISK + "\n");
         bench.save(ON_A, "virtio0: " + DISK + ",size=2G\n");
-        assertContains("has attached " + DISK + " elsewhere", bench.refusal(detached));
+        assertContains("has attached " + DISK + " in another slot", bench.refusal(detached));
     }
 
     @Test
@@ -405,7 +406,7 @@ class GuestUndoTest {
         UndoPlan plan = bench.plan(undo -> undo.of(destroyed));
 
         assertEquals("cores: 2\n", contentOf(plan.files()));
-        assertEquals(List.of("vm 103 does not get the uid that vm 104 has"), plan.notes());
+        assertEquals(List.of("vm 103 is not restored, because vm 104 has"), plan.notes());
         assertEquals("cores: 2\n", contentOf(bench.restoration("", before, false)));
         assertEquals(config, contentOf(bench.restoration("", before, true)));
     }

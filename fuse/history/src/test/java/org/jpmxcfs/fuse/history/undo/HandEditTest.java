@@ -119,7 +119,7 @@ class HandEditTest {
 
         assertEquals(
                 List.of(
-                        "vm 103: only the sections of snapshots come back; check that the disks still have these snapshots"),
+                        "vm 103: only the configuration of the snapshots is restored; check that the disks still have these snapshots"),
                 plan.notes());
         assertEquals(
                 ("cores: 4\n" + ORIGINAL).lines().sorted().toList(),
@@ -139,7 +139,7 @@ class HandEditTest {
         UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(saved)));
 
         assertEquals("cores: 2\nonboot: 1\n", bench.text(VM));
-        assertContains("onbot does not come back", report.notes().toString());
+        assertContains("onbot is not restored", report.notes().toString());
     }
 
     @Test
@@ -265,7 +265,7 @@ class HandEditTest {
         UndoPlan forced = bench.plan(true, undo -> undo.of(change));
         bench.carryOut(forced);
 
-        assertContains("it is unknown whether Proxmox made it", refusal);
+        assertContains("it is unknown whether Proxmox made the change", refusal);
         assertContains("'jpmxcfs undo %s --force'".formatted(bench.label(change)), refusal);
         assertContains("it is unknown", forced.findings().toString());
         assertEquals(ORIGINAL, bench.text(VM));
@@ -276,7 +276,7 @@ class HandEditTest {
         bench.saveOfUnknownOrigin(VM, ORIGINAL.replaceFirst("(?s)\n\\[weekly.*", ""));
 
         assertContains("it is unknown", bench.restoration(VM, start, false).notes().toString());
-        assertContains("snapshot stays", restore().toString());
+        assertContains("snapshot cannot be restored", restore().toString());
     }
 
     @Test
@@ -338,7 +338,7 @@ class HandEditTest {
         assertEquals(ORIGINAL, bench.text(VM));
 
         long moved = bench.withoutAuthor(files -> files.move(VM, ON_B));
-        assertContains("it is unknown whether Proxmox made it", bench.refusal(moved));
+        assertContains("it is unknown whether Proxmox made the change", bench.refusal(moved));
     }
 
     @Test
@@ -348,7 +348,7 @@ class HandEditTest {
                 "nodelist {\n  node {\n    name: b\n    nodeid: 2\n    ring0_addr: 192.0.2.2\n  }\n}\ntotem {\n  cluster_name: c\n  config_version: 1\n}\n");
         long moved = bench.byHand(files -> files.move(VM, ON_B));
 
-        assertContains("it may run there", bench.refusal(moved));
+        assertContains("the guest may be running there", bench.refusal(moved));
         restore();
         assertEquals(ORIGINAL, bench.text(ON_B));
     }
@@ -370,7 +370,7 @@ class HandEditTest {
         long moved = bench.byHand(files -> files.move(VM, ON_B));
 
         answer(JUST_STARTED);
-        assertContains("it may run there", bench.refusal(moved));
+        assertContains("the guest may be running there", bench.refusal(moved));
         restore();
         assertEquals(ORIGINAL, bench.text(ON_B));
 

@@ -116,7 +116,8 @@ class RejectedSelectionTest {
 
         assertEquals(replacement, bench.text(guest(101)));
         assertEquals(List.of(created, destroyed), numbers(report.skipped()));
-        assertContains("replaced vm 101, which cannot come back", report.skipped().get(0).reason());
+        assertContains(
+                "replaced vm 101, which cannot be restored", report.skipped().get(0).reason());
         assertEquals(List.of(), report.notes());
     }
 

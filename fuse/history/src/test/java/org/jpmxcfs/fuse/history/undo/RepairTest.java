@@ -147,7 +147,7 @@ class RepairTest {
 
         UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(removed)));
 
-        assertContains("because vm 103 was removed since", report.notes().toString());
+        assertContains("because vm 103 has since been removed", report.notes().toString());
         assertEquals(sorted(lines(BEN + EVE + TOKEN)), sorted(bench.text(USERS)));
     }
 
@@ -207,7 +207,7 @@ class RepairTest {
         assertTrue(report.done());
         assertEquals(List.of("jobs.cfg", USERS), report.written().stream().sorted().toList());
         assertContains("pool:shop::103::", bench.text(USERS));
-        assertContains("was restored from its backup", report.notes().toString());
+        assertContains("has since been restored from its backup", report.notes().toString());
         assertFalse(report.notes().toString().contains("secret"), report.notes().toString());
     }
 
@@ -249,7 +249,7 @@ class RepairTest {
                 assertThrows(
                         RefusedException.class, () -> bench.plan(true, undo -> undo.of(destroyed)));
 
-        assertContains("is another guest now", refused.reason());
+        assertContains("is now a different guest", refused.reason());
     }
 
     @Test
@@ -267,7 +267,7 @@ class RepairTest {
         assertTrue(
                 bench.refusal(rollback)
                         .endsWith(
-                                ": it has replaced the data on the disks, and no setting differs; only a backup brings the earlier data back"));
+                                ": the change replaced the data on the disks, and there is no setting to revert; only a backup can restore the earlier data"));
     }
 
     private long destroyWithPoolAndJob() throws IOException {

@@ -64,7 +64,7 @@ class ReusedNamesTest {
         save(file, "");
         save(file, definition);
 
-        assertContains(name + " is another", bench.refusal(revoked));
+        assertContains(name + " is now a different", bench.refusal(revoked));
         assertThrows(RefusedException.class, () -> bench.plan(true, undo -> undo.of(revoked)));
     }
 
@@ -89,7 +89,7 @@ class ReusedNamesTest {
         save(file, "");
         save(file, definition);
 
-        assertContains(name + " is another", bench.refusal(change));
+        assertContains(name + " is now a different", bench.refusal(change));
 
         bench.carryOut(bench.plan(true, undo -> undo.of(change)));
         assertEquals(original, bench.text(path));
@@ -125,7 +125,7 @@ class ReusedNamesTest {
             throws IOException {
         long created = save(file, definition);
         save(path, secret);
-        assertContains("its secret would go to the next " + name, bench.refusal(created));
+        assertContains("the secret of the removed " + name, bench.refusal(created));
 
         long revoked = bench.task("anna@pve", "edit", files -> files.delete(path));
         assertFalse(bench.plan(undo -> undo.of(created)).isEmpty());
@@ -135,7 +135,7 @@ class ReusedNamesTest {
         assertContains(name + " was removed", bench.refusal(revoked));
 
         save(file, definition);
-        assertContains(name + " is another", bench.refusal(revoked));
+        assertContains(name + " is now a different", bench.refusal(revoked));
     }
 
     @Test

@@ -143,7 +143,8 @@ class SelectionUndoTest {
 
         assertTrue(plan.isEmpty());
         assertContains(
-                "realm sso: its earlier secret in client-key", plan.skipped().get(0).reason());
+                "realm sso: the undo restores its earlier secret in client-key",
+                plan.skipped().get(0).reason());
     }
 
     @Test
@@ -155,7 +156,9 @@ class SelectionUndoTest {
         UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertEquals("cipassword: made-up-2\n", wanted(plan, GUEST));
-        assertEquals(List.of("vm 103: its earlier secret in cipassword comes back"), plan.notes());
+        assertEquals(
+                List.of("vm 103: the undo restores its earlier secret in cipassword"),
+                plan.notes());
         assertEquals(
                 List.of(replaced),
                 plan.skipped().stream().map(skipped -> skipped.change().number()).toList());
@@ -172,7 +175,7 @@ class SelectionUndoTest {
                 GUEST,
                 "cores: 3\n\n[PENDING]\ncores: 1\n");
         String reason =
-                "cores of vm 103 is still in effect; another value is pending until the guest restarts";
+                "cores of vm 103 still has the value that the change set; another value is pending until the guest restarts";
 
         UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
@@ -225,7 +228,9 @@ class SelectionUndoTest {
         UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
-        assertContains("user ben@pve and its secret are undone", plan.skipped().get(0).reason());
+        assertContains(
+                "user ben@pve and its secret can only be restored together",
+                plan.skipped().get(0).reason());
     }
 
     @Test
@@ -258,8 +263,9 @@ class SelectionUndoTest {
                 bench.plan(true, undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
-        assertContains("pveproxy-ssl.key are undone together", plan.skipped().get(0).reason());
-        assertContains("does not match its key", bench.refusal(certificate));
+        assertContains(
+                "pveproxy-ssl.key can only be reverted together", plan.skipped().get(0).reason());
+        assertContains("the certificate would not match its key", bench.refusal(certificate));
     }
 
     @Test

@@ -57,7 +57,7 @@ class StateUndoTest {
 
         assertEquals(List.of(GUEST), paths(plan.files()));
         assertEquals(
-                List.of(state + " is runtime state that Proxmox maintains, and stays as it is"),
+                List.of(state + " is runtime state that Proxmox maintains, and is not reverted"),
                 plan.notes());
         assertEquals(
                 List.of(state),

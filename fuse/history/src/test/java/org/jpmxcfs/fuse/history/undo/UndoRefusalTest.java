@@ -49,7 +49,8 @@ class UndoRefusalTest {
         long moved =
                 task("qmmove 103", "scsi0: fast:103/vm-103-disk-0.raw\nunused0: " + DISK + "\n");
 
-        assertContains("'qm disk move 103 scsi0 nas' on a moves it back", bench.refusal(moved));
+        assertContains(
+                "'qm disk move 103 scsi0 nas' on a moves the disk back", bench.refusal(moved));
     }
 
     @Test
@@ -116,7 +117,7 @@ class UndoRefusalTest {
         UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(replaced)));
 
         assertEquals("cores: 4\n", bench.text(GUEST));
-        assertContains("the data of its disks stay those of " + source, report.notes().toString());
+        assertContains("its disks keep the data from " + source, report.notes().toString());
     }
 
     @ParameterizedTest
@@ -145,10 +146,10 @@ class UndoRefusalTest {
     void shouldNotCallAChangeUndoneThatIsInEffect() throws IOException {
         bench.save(GUEST, "cores: 2\n");
         long listed = bench.save(GUEST, "cores: 2\nunused0: " + DISK + "\n");
-        assertContains(DISK + " stays unused", bench.refusal(listed));
+        assertContains(DISK + " is kept as an unused disk", bench.refusal(listed));
         long locked = bench.save(GUEST, "cores: 2\nlock: backup\nunused0: " + DISK + "\n");
 
-        assertContains("its own notes on vm 103", bench.refusal(locked));
+        assertContains("its internal metadata of vm 103", bench.refusal(locked));
     }
 
     @Test
@@ -211,7 +212,9 @@ class UndoRefusalTest {
 
         bench.save(OTHER, "cores: 1\n" + section + card);
 
-        assertContains("vm 104 uses its network card bc:24:11:00:00:01", bench.refusal(removed));
+        assertContains(
+                "vm 104 already uses the same MAC address bc:24:11:00:00:01",
+                bench.refusal(removed));
     }
 
     @ParameterizedTest
@@ -295,7 +298,7 @@ class UndoRefusalTest {
 
         assertEquals(List.of(), bench.carryOut(bench.plan(undo -> undo.of(resized))).notes());
         assertEquals(
-                List.of("file ceph.conf: a line with an earlier secret comes back"),
+                List.of("file ceph.conf: the undo restores a line with an earlier secret"),
                 bench.carryOut(bench.plan(undo -> undo.of(replaced))).notes());
     }
 
@@ -312,7 +315,7 @@ class UndoRefusalTest {
         for (String part :
                 List.of(
                         "is protected",
-                        "vm 104: it is a linked clone",
+                        "vm 104: this guest is a linked clone",
                         "firewall/103.fw",
                         "user.cfg",
                         "--force")) {
@@ -343,7 +346,7 @@ class UndoRefusalTest {
         bench.task("anna@pve", "qmdestroy 103", files -> files.delete(GUEST));
         task("qmcreate 103", "name: new\n");
 
-        assertContains("vm 103 is another guest now", bench.refusal(change));
+        assertContains("vm 103 is now a different guest", bench.refusal(change));
     }
 
     @ParameterizedTest
@@ -373,7 +376,7 @@ class UndoRefusalTest {
         bench.save("user.cfg", USERS + after + "\n");
         bench.save("user.cfg", with + after + "\n");
 
-        assertContains(name + " is another", bench.refusal(revoked));
+        assertContains(name + " is now a different", bench.refusal(revoked));
     }
 
     @Test
@@ -391,7 +394,9 @@ class UndoRefusalTest {
                 });
 
         assertContains("vm 103 was removed", bench.refusal(deleted));
-        assertContains("it would apply to the next guest", forcedFindings(deleted));
+        assertContains(
+                "this firewall file would have no guest, and would apply to any future guest",
+                forcedFindings(deleted));
     }
 
     @Test
@@ -411,9 +416,9 @@ class UndoRefusalTest {
 
         assertEquals(
                 List.of(
-                        "user ben@pve: its earlier password comes back",
-                        "token ben@pve!a: its earlier secret comes back",
-                        "vm 103: its earlier secret in cipassword comes back"),
+                        "user ben@pve: the undo restores its earlier password",
+                        "token ben@pve!a: the undo restores its earlier secret",
+                        "vm 103: the undo restores its earlier secret in cipassword"),
                 notes);
     }
 
@@ -441,7 +446,7 @@ class UndoRefusalTest {
                         : bench.save(path, after + "\n");
 
         assertEquals(
-                List.of("%s: its earlier secret in %s comes back".formatted(owner, setting)),
+                List.of("%s: the undo restores its earlier secret in %s".formatted(owner, setting)),
                 bench.plan(undo -> undo.of(removed)).notes());
     }
 

@@ -113,7 +113,7 @@ class UndoTest {
         bench.save(path, conf);
         long left = bench.task("anna@pve", "separate", files -> files.delete(path));
 
-        assertContains("it changed the members of the cluster", bench.refusal(left));
+        assertContains("the change modified the membership of the cluster", bench.refusal(left));
 
         bench.carryOut(bench.plan(undo -> undo.of(left, new Subject.OfPath(path))));
         assertEquals(conf, bench.text(path));
@@ -184,7 +184,7 @@ class UndoTest {
                         "firewall/cluster.fw",
                         "[RULES]\nIN ACCEPT -source 10.0.0.0/24 -p tcp -dport 5410 -log nolog\n");
 
-        assertContains("it opened the port", bench.refusal(opened));
+        assertContains("the change opened the firewall port", bench.refusal(opened));
     }
 
     @Test
@@ -315,7 +315,7 @@ class UndoTest {
         long option = bench.save(path, conf.formatted(9000, node.formatted(1)));
         long joined = bench.save(path, conf.formatted(9000, node.formatted(1) + node.formatted(2)));
 
-        assertContains("it changed the members of the cluster", bench.refusal(joined));
+        assertContains("the change modified the membership of the cluster", bench.refusal(joined));
         assertEquals(List.of("file corosync.conf: changes"), bench.preview(option));
     }
 
@@ -326,8 +326,8 @@ class UndoTest {
         String node =
                 "  node {\n    name: n%1$d\n    nodeid: %1$d\n    ring0_addr: 10.0.0.%2$d\n  }\n";
         String one = conf.formatted(node.formatted(1, 1));
-        String bare = "it changed the members of the cluster";
-        String named = " corosync.conf' undoes it all the same";
+        String bare = "the change modified the membership of the cluster";
+        String named = " corosync.conf' undoes the change anyway";
 
         assertTrue(bench.refusal(bench.save(path, one)).endsWith(bare));
         bench.save(path, "");

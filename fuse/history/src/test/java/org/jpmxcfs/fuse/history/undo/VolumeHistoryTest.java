@@ -49,8 +49,8 @@ class VolumeHistoryTest {
         bench.save(DB, BARE + "scsi5: " + DISK + ",size=2G\n");
         bench.save(DB, BARE + "unused1: " + DISK + "\n");
 
-        assertContains("may be another volume of that name", bench.refusal(detached));
-        assertContains("may be another volume of that name", bench.refusal(freed));
+        assertContains("may now be a different volume with the same name", bench.refusal(detached));
+        assertContains("may now be a different volume with the same name", bench.refusal(freed));
     }
 
     @Test
@@ -60,7 +60,7 @@ class VolumeHistoryTest {
         bench.save(DB, BARE);
         bench.save(DB, ATTACHED);
 
-        assertContains("has another volume of the name", bench.refusal(added));
+        assertContains("now uses a different volume with the same name", bench.refusal(added));
     }
 
     @Test
@@ -75,7 +75,7 @@ class VolumeHistoryTest {
                 files -> files.replace(DB, Names.toBytes(UNUSED + moved)));
         bench.save(DB, ATTACHED + moved);
 
-        assertContains("has another volume of the name", bench.refusal(added));
+        assertContains("now uses a different volume with the same name", bench.refusal(added));
     }
 
     @Test
@@ -86,7 +86,7 @@ class VolumeHistoryTest {
         assertContains("destroyed or given to another guest", bench.refusal(lost));
         assertContains("seems to have come from guest 103", bench.refusal(gained));
         bench.answerByApi("[]");
-        assertContains("reassign it from the guest that has its data", bench.refusal(lost));
+        assertContains("reassign the disk from the guest that has its data", bench.refusal(lost));
     }
 
     @Test
@@ -131,7 +131,7 @@ class VolumeHistoryTest {
         long destruction = bench.task("anna@pve", "qmdestroy 103", files -> files.delete(DB));
         bench.undo(bench.save(DB, ATTACHED + "name: other\n"));
 
-        assertContains("has the data of a later guest", bench.refusal(destruction));
+        assertContains("holds the data of a later guest", bench.refusal(destruction));
     }
 
     @Test
@@ -141,7 +141,7 @@ class VolumeHistoryTest {
         bench.task("anna@pve", "qmdestroy 103", files -> files.delete(DB));
 
         bench.answerByApi("[{\"volid\":\"" + DISK + "\"}]");
-        assertContains("has the data of a later guest", bench.refusal(first));
+        assertContains("holds the data of a later guest", bench.refusal(first));
 
         bench.answerByApi("[]");
         bench.undo(first);

@@ -252,7 +252,7 @@ final class ActionPlanner {
                     actions.indexOf(action),
                     new Action(action.kind(), action.path(), content, action.present()));
             notes.add(
-                    "%s does not get the uid that %s has"
+                    "the earlier uid of %s is not restored, because %s has that uid"
                             .formatted(ObjectFile.keyOf(guest), ObjectFile.keyOf(owner)));
         }
         actions.removeIf(
@@ -391,12 +391,13 @@ final class ActionPlanner {
             if (!reversal.findings().isEmpty()) {
                 Action rest =
                         new Action(Kind.REPLACE, place.toString(), content, reversal.content());
-                actions.add(rest.refused("a disk or snapshot stays as it is; the notes say why"));
+                actions.add(
+                        rest.refused("a disk or snapshot cannot be restored; the notes say why"));
             } else if (reversal.notes().isEmpty()
                     && Versions.isSame(reversal.content(), present)
                     && !Versions.isSame(versions.before(), present)) {
                 notes.add(
-                        "%s differs only in what stays, such as its lock or the order of its lines"
+                        "%s differs only in parts that a restore never changes, such as its lock or the order of its lines"
                                 .formatted(ObjectFile.keyOf(guest)));
             }
         } catch (RefusedException | ConflictException refused) {
@@ -405,7 +406,7 @@ final class ActionPlanner {
         }
         if (!place.equals(past)) {
             notes.add(
-                    "%s stays on %s, where it is now"
+                    "%s is not moved from its current node, %s"
                             .formatted(ObjectFile.keyOf(guest), guest.node()));
         }
     }
@@ -520,7 +521,7 @@ final class ActionPlanner {
         kept.add(path);
         notes.add(
                 Printable.path(path)
-                        + " is runtime state that Proxmox maintains, and stays unless you name it");
+                        + " is runtime state that Proxmox maintains, and is skipped unless you give its path");
         return true;
     }
 

@@ -54,8 +54,7 @@ public interface GuestHistory {
     /** The refusal to give the present guest what another one had after an entry. */
     static RefusedException anotherGuest(GuestPath past, GuestPath present, long index) {
         return new RefusedException(
-                "%s is another guest now, which was given the same id"
-                        .formatted(ObjectFile.keyOf(present)),
+                "%s is now a different guest with the same id".formatted(ObjectFile.keyOf(present)),
                 "'jpmxcfs restore %s --at=%d --into=guest-%d' saves the old configuration elsewhere"
                         .formatted(past, index, past.id()));
     }

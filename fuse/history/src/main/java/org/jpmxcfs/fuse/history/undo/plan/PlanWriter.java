@@ -134,14 +134,15 @@ final class PlanWriter {
                 remaining.accept(action);
                 rejection = Optional.empty();
                 outcomes.add(
-                        "%s could not be set back (%s)"
+                        "%s could not be rolled back (%s)"
                                 .formatted(nameOf(action), RestorationPlan.reason(stays)));
             }
         }
         if (count > 0) {
             outcomes.add(
                     0,
-                    "what it had written to %s was set back".formatted(Plural.of(count, "file")));
+                    "the partial changes to %s were rolled back"
+                            .formatted(Plural.of(count, "file")));
         }
         return outcomes.isEmpty()
                 ? failure
@@ -190,7 +191,7 @@ final class PlanWriter {
                 || Versions.isSame(now, action.present())) {
             writeAlone(action.reversed(now.orElseThrow(), present), Optional.empty());
         } else {
-            throw new RefusedException("it was changed again", whereToLook(action));
+            throw new RefusedException("the file was changed again", whereToLook(action));
         }
         return true;
     }
@@ -201,7 +202,7 @@ final class PlanWriter {
         if (one.step.update().isPresent()) {
             return one.step.update().get().takenBack(one.left, now);
         } else if (!Versions.isSame(now, one.left)) {
-            throw new RefusedException("it was changed again", whereToLook(action));
+            throw new RefusedException("the file was changed again", whereToLook(action));
         } else if (action.path().equals(CorosyncConf.PATH) && action.kind() == Kind.REPLACE) {
             // Nodes ignore a version whose number is not higher.
             return Optional.of(
@@ -345,7 +346,8 @@ final class PlanWriter {
                             refused.getMessage(),
                             cleanUp(action, update)
                                     ? remedyFor(refused.getMessage())
-                                    : "a part may be pending: " + whereToLook(action));
+                                    : "some settings may be left as pending changes: "
+                                            + whereToLook(action));
                 }
                 return;
             }
@@ -397,13 +399,13 @@ final class PlanWriter {
         writeAlone(replacement(action.path(), now, action.wanted()), Optional.empty());
         begin(action, Optional.of(update), action.wanted());
         remarks.add(
-                "%s was written directly, because the API cannot express that (%s)%s"
+                "%s was written directly, because the API cannot make this change (%s)%s"
                         .formatted(
                                 nameOf(action),
                                 why,
                                 update.changesOnlyFile()
                                         ? ""
-                                        : "; a running guest gets it at its next start"));
+                                        : "; a running guest gets the change at its next start"));
         return true;
     }
 

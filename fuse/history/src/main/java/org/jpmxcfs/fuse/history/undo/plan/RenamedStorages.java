@@ -46,7 +46,7 @@ final class RenamedStorages {
                             .findFirst();
             if (removed.isPresent()) {
                 return Optional.of(
-                        "%s stays on storage %s, which this version lacks; to write it all the same, restore it alone"
+                        "%s still uses storage %s, which this version of storage.cfg lacks; to restore storage.cfg anyway, restore that file alone"
                                 .formatted(
                                         ObjectFile.keyOf(GuestPath.parse(action.path())),
                                         removed.get()));

@@ -346,7 +346,7 @@ public final class RestorationPlan {
     public static Optional<String> obstacle(Action action) {
         return action.content != null && RemovedContent.isIn(action.content)
                 ? Optional.of(
-                        "this content was removed from the history; restore an earlier or later one")
+                        "this content was removed from the history; restore an earlier or later version")
                 : action.refusal;
     }
 
@@ -384,7 +384,7 @@ public final class RestorationPlan {
     // conflict.
     static String reason(IOException failure) {
         if (failure instanceof FileAlreadyExistsException) {
-            return "this guest is configured elsewhere; move or delete that first";
+            return "a configuration file with this guest id exists elsewhere; move or delete that file first";
         }
         String reason =
                 failure instanceof FileSystemException refused && refused.getReason() != null

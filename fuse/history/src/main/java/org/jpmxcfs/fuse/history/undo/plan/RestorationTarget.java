@@ -106,7 +106,7 @@ public record RestorationTarget(
         } else if (isRunning.get()) {
             throw new RefusedException(
                     "%s is running on %s".formatted(ObjectFile.keyOf(guest), guest.node()),
-                    "only a stopped guest can be removed or moved, or get a disk in another slot");
+                    "only a stopped guest can be removed or moved, or have a disk moved to another slot");
         }
     }
 }

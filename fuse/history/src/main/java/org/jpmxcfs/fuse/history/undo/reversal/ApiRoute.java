@@ -95,7 +95,7 @@ record ApiRoute(
         String senders = route == null ? "-" : route.senders.get(methodOf(change));
         if (!senders.equals("all") && !senders.equalsIgnoreCase(client.name())) {
             throw new NoRequestException(
-                    "Proxmox's API has no safe request by which an object of the kind %s is %s"
+                    "this %s cannot be %s safely through Proxmox's API"
                             .formatted(kind, change.effect().verb()));
         }
         return route;
@@ -129,7 +129,7 @@ record ApiRoute(
                     name.equals(ConfigObject.TYPE) || route.contains("{" + name + "}");
             if (isInAddress ? method == SET : !takes(kind, setting)) {
                 throw new NoRequestException(
-                        "no safe request sets %s to its earlier value".formatted(name));
+                        "%s cannot be reverted safely through Proxmox's API".formatted(name));
             } else if (!isInAddress) {
                 put(kind, setting, parameters);
                 addNeeded(setting, object, parameters);

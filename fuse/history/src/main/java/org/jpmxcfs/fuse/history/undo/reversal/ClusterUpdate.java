@@ -101,7 +101,9 @@ final class ClusterUpdate implements ApiUpdate {
                         .collect(joining("; "));
         return others.isEmpty()
                 ? List.of()
-                : List.of("%s: Proxmox's save also changed %s".formatted(path, others));
+                : List.of(
+                        "%s: when saving the file, Proxmox also changed %s"
+                                .formatted(path, others));
     }
 
     @Override

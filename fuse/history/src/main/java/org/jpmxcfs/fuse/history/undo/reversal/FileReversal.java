@@ -62,7 +62,7 @@ public final class FileReversal {
         }
         String note =
                 Printable.path(file.path())
-                        + ": comments and lines that Proxmox cannot read stay as they are now";
+                        + ": comments and lines that Proxmox cannot read are not reverted";
         return new Reversal(result.content(), hasChangedOtherLines ? List.of(note) : List.of());
     }
 
@@ -116,7 +116,7 @@ public final class FileReversal {
                 case CHANGED -> withoutSettings(change, present.spelledLike(before));
             };
         } catch (IllegalArgumentException cannotHold) {
-            throw new ConflictException(key, "does not fit into the present file");
+            throw new ConflictException(key, "cannot be merged into the current file");
         }
     }
 
@@ -166,7 +166,9 @@ public final class FileReversal {
         } else if (file.before().isEmpty()) {
             throw new ConflictException(path + " was changed since it was created");
         } else if (!Names.isText(file.present().get()) || !Names.isText(file.before().get())) {
-            throw new ConflictException(path + " is no text, and was changed again");
+            throw new ConflictException(
+                    path
+                            + " was changed again, and cannot be merged because it is not a text file");
         }
         LineMerge merge =
                 LineMerge.of(lines(file.after()), lines(file.present()), lines(file.before()));

@@ -35,7 +35,7 @@ final class FirewallRequests {
 
     static NoRequestException severalEdits() {
         return new NoRequestException(
-                "it would take several edits of a firewall, and each state between them would be in effect");
+                "the undo needs several edits of a firewall, and each intermediate state would be active");
     }
 
     /** Proxmox puts a new rule first, so it stays disabled until it has been moved to its place. */
@@ -79,7 +79,8 @@ final class FirewallRequests {
             throws NoRequestException {
         ObjectKey key = part.key();
         if (key.isUnknownSection()) {
-            throw new NoRequestException("no request edits an unknown section of a firewall");
+            throw new NoRequestException(
+                    "Proxmox's API cannot edit an unknown section of a firewall");
         } else if (key.kind() == ObjectKind.GUEST_FIREWALL && guestRoute.isEmpty()) {
             throw new NoRequestException("the guest of this firewall no longer exists");
         }
@@ -155,7 +156,8 @@ final class FirewallRequests {
         List<Map<String, String>> before = parameters(rules.before());
         List<Map<String, String>> after = parameters(rules.after());
         if (before.contains(Map.of()) || after.contains(Map.of())) {
-            throw new NoRequestException("a rule of this firewall has a form that is unknown here");
+            throw new NoRequestException(
+                    "a rule of this firewall has a syntax that jpmxcfs does not know");
         }
         return new Call(ofRule(route, before, after), true, before);
     }
@@ -179,7 +181,8 @@ final class FirewallRequests {
         } else if (after.size() != before.size()) {
             throw severalEdits();
         } else if (first == before.size()) {
-            throw new NoRequestException("only the spelling of a rule differs");
+            throw new NoRequestException(
+                    "only the formatting of a firewall rule differs, which Proxmox's API cannot change");
         } else if (first == last) {
             Map<String, String> values = new TreeMap<>(after.get(first));
             List<String> dropped = new ArrayList<>(before.get(first).keySet());

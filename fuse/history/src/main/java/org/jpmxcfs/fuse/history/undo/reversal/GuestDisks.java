@@ -140,7 +140,7 @@ final class GuestDisks {
             if (!hasSame(option, old, change.after().orElseThrow())
                     && !hasSame(option, old, now.get())) {
                 notes.add(
-                        "%s: %s keeps its %s, which describes the volume%s"
+                        "%s: %s keeps its current %s, because that option describes the actual volume%s"
                                 .formatted(
                                         key,
                                         slot,
@@ -189,13 +189,15 @@ final class GuestDisks {
             return true;
         }
         String risk =
-                "%s of %s is on %s now, and %s lacks what was written since"
+                "%s of %s is on %s now, and %s lacks the data written since"
                         .formatted(change.name(), section, next, old);
         if (volumes.isEdit()) {
             findings.add(risk);
         } else {
             obstacles.add(
-                    new RefusedException(risk, "set it back by hand if that does not matter"));
+                    new RefusedException(
+                            risk,
+                            "if you do not need the newer data, attach the old volume by hand"));
         }
         return volumes.isEdit();
     }
@@ -206,9 +208,9 @@ final class GuestDisks {
                 || source.filter(volumes.copies()::containsKey).isPresent()) {
             obstacles.add(
                     new RefusedException(
-                            "%s of %s has another volume of the name %s now"
+                            "%s of %s now uses a different volume with the same name %s"
                                     .formatted(slot, key, source.orElseThrow()),
-                            "detach it in Proxmox if that one is meant"));
+                            "if you mean the new volume, detach it in Proxmox"));
             return false;
         }
         Optional<GuestPath> former = source.map(volumes.formerGuests()::get);
@@ -254,16 +256,16 @@ final class GuestDisks {
         if (volumes.copies().containsKey(volume)) {
             return obstacle(
                     disk,
-                    "was moved to %s later, and lacks what was written since"
+                    "was moved to %s later, and lacks the data written since"
                             .formatted(volumes.copies().get(volume)),
-                    "attach it in Proxmox if that does not matter");
+                    "if you do not need the newer data, attach the old volume in Proxmox");
         }
         boolean isListedAgain = !wasKept && volumes.mayHaveFreed() && present.names(disk);
         return isListedAgain || volumes.createdLater().contains(volume)
                 ? obstacle(
                         disk,
-                        "may be another volume of that name now",
-                        "attach it in Proxmox if it is the same")
+                        "may now be a different volume with the same name",
+                        "if it is the same volume, attach it in Proxmox")
                 : Optional.empty();
     }
 
@@ -274,17 +276,17 @@ final class GuestDisks {
             return obstacle(
                     disk,
                     "belongs to guest %d now".formatted(holder.get().id()),
-                    "detach it there first");
+                    "detach the volume from that guest first");
         } else if (volumes.isMissing().test(disk.volume())) {
             return obstacle(
                     disk,
                     "is not on its storage",
-                    "reassign it from the guest that has its data, or restore a backup");
+                    "reassign the disk from the guest that has its data, or restore a backup");
         } else if (volumes.mayHaveFreed() && !volumes.canAskStorages()) {
             return obstacle(
                     disk,
                     "may have been destroyed or given to another guest",
-                    "if 'pvesm list %s' on %s has it, attach it in Proxmox"
+                    "if 'pvesm list %s' on %s lists the volume, attach it in Proxmox"
                             .formatted(disk.storage(), guest.node()));
         }
         return Optional.empty();
@@ -293,7 +295,7 @@ final class GuestDisks {
     private Optional<RefusedException> obstacle(Disk disk, String why, String remedy) {
         return Optional.of(
                 new RefusedException(
-                        "%s of %s does not come back: %s %s"
+                        "%s of %s cannot be restored: %s %s"
                                 .formatted(disk.setting(), key, disk.volume(), why),
                         remedy));
     }
@@ -320,11 +322,11 @@ final class GuestDisks {
                 result = result.withUnused(disk, before);
             } else if (!result.names(disk) && !isBorrowed && isAddedByEdit(disk)) {
                 notes.add(
-                        "%s: only the line of %s is removed; no data are deleted"
+                        "%s: only the configuration line for %s is removed; no data are deleted"
                                 .formatted(key, disk.volume()));
             } else if (!disk.isAttached() && isNewUnused(disk)) {
                 notes.add(
-                        "%s: %s stays unused, because Proxmox destroys its data with that entry"
+                        "%s: %s is kept as an unused disk, because Proxmox would destroy its data if that entry were removed"
                                 .formatted(key, disk.volume()));
             }
         }
@@ -357,7 +359,7 @@ final class GuestDisks {
         List<String> attached = attachedOnlyIn(planned, present);
         if (!volumes.dispensable().containsAll(detached) && !attached.isEmpty()) {
             notes.add(
-                    "%s: %s takes the place of %s, and lacks what was written there"
+                    "%s: %s replaces %s, and lacks the data written to the replaced volume"
                             .formatted(
                                     key, String.join(", ", attached), String.join(", ", detached)));
         }
@@ -389,7 +391,7 @@ final class GuestDisks {
                                             count(before, source.get())))) {
                 String other = slotsOf(present, source.get()).findFirst().orElse(slot);
                 throw new ConflictException(
-                        key, other, "has attached " + source.get() + " elsewhere");
+                        key, other, "has attached " + source.get() + " in another slot");
             }
         }
     }

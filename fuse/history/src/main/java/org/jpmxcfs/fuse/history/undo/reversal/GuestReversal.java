@@ -157,7 +157,7 @@ public final class GuestReversal {
         if (read.isPresent() && read.get().objects().equals(planned.objects())) {
             return read.get().content();
         }
-        notes.add(key + ": lines that Proxmox cannot read stay as they are now");
+        notes.add(key + ": lines that Proxmox cannot read are not reverted");
         return planned.content();
     }
 
@@ -183,7 +183,7 @@ public final class GuestReversal {
                     "%s: the data of %s were destroyed, with their snapshots; restore them from a backup"
                             .formatted(key, String.join(", ", gone)));
         } else if (!Disk.in(before.all()).isEmpty()) {
-            notes.add(key + ": only the configuration comes back; check that its disks exist");
+            notes.add(key + ": only the configuration is restored; check that its disks exist");
         }
         return unlocked(before).content();
     }
@@ -195,10 +195,11 @@ public final class GuestReversal {
         if (holder.isPresent()) {
             throw new RefusedException(
                     "%s of %s belongs to guest %d now".formatted(volume, key, holder.get().id()),
-                    "remove it from that guest first");
+                    "remove the volume from that guest first");
         } else if (volumes.createdLater().contains(volume) && !volumes.isMissing().test(volume)) {
             throw new RefusedException(
-                    "%s has the data of a later guest with the id of %s".formatted(volume, key),
+                    "%s holds the data of a later guest with the same id as %s"
+                            .formatted(volume, key),
                     "restore the earlier guest from a backup");
         }
     }
@@ -235,7 +236,8 @@ public final class GuestReversal {
     private ObjectFile edited(GuestSettings before, GuestSettings after, GuestSettings present)
             throws ConflictException, RefusedException {
         if (isTemplate(after) && !isTemplate(before) && !origins.isEdit(TEMPLATE)) {
-            throw new RefusedException(key + " has become a template, and its disks with it", "");
+            throw new RefusedException(
+                    key + " was converted to a template, and its disks to base images", "");
         }
         GuestDisks disks = new GuestDisks(guest, before, after, present, volumes, origins);
         GuestSettings result = new GuestSettings(key, present.file().spelledLike(before.file()));
@@ -259,7 +261,8 @@ public final class GuestReversal {
                     && file.find(section).equals(after.file().find(section))) {
                 file = FileReversal.reverted(change, before.file(), after.file(), file);
             } else if (section.isUnknownSection()) {
-                notes.add(section + " stays as it is: this unknown section may hold runtime state");
+                notes.add(
+                        section + " is not reverted: this unknown section may hold runtime state");
             }
         }
         file = withEditedLines(before, after, present, new GuestSettings(key, file)).file();
@@ -330,14 +333,14 @@ public final class GuestReversal {
         Optional<String> now = present.get(name);
         if (isUndoPending(change, present)) {
             notes.add(
-                    "%s: %s is set back already, but that is pending until the guest restarts"
+                    "%s: %s is already reverted, but the value is pending until the guest restarts"
                             .formatted(key, name));
         }
         if (name.equals(GENERATION)
                 && !origins.isEdit(name)
                 && Stream.of(change.before(), change.after()).allMatch(GuestReversal::isUuid)) {
             notes.add(
-                    "%s: %s stays; its old value would hide from the guest that its data changed"
+                    "%s: %s is not reverted, because the guest needs the new value to detect that its disks were rolled back or restored"
                             .formatted(key, name));
             return now;
         }
@@ -368,7 +371,9 @@ public final class GuestReversal {
                 throw ConflictException.ofSetting(key, GuestSettings.BOOT);
             }
             order.remove(device);
-            notes.add("%s: the boot order is without %s, which is gone".formatted(key, device));
+            notes.add(
+                    "%s: %s is removed from the boot order, because the device no longer exists"
+                            .formatted(key, device));
             result =
                     result.with(
                             GuestSettings.BOOT,
@@ -392,7 +397,7 @@ public final class GuestReversal {
                 && !hasLostData(change, before)) {
             String note =
                     key
-                            + ": only the sections of snapshots come back; check that the disks still have these snapshots";
+                            + ": only the configuration of the snapshots is restored; check that the disks still have these snapshots";
             if (change.effect() == ObjectChange.Effect.REMOVED
                     && now.isEmpty()
                     && !notes.contains(note)) {
@@ -402,16 +407,15 @@ public final class GuestReversal {
         } else if (change.effect() == ObjectChange.Effect.REMOVED
                 && origins.isUnknown(change.key())) {
             String doubt =
-                    "%s: the snapshot %s does not come back, as it is unknown whether Proxmox has deleted it"
+                    "%s: the snapshot %s is not restored, as it is unknown whether Proxmox has deleted it"
                             .formatted(key, name);
             notes.add(doubt);
             findings.add(doubt);
         } else if (change.effect() == ObjectChange.Effect.REMOVED) {
             notes.add(
-                    "%s: the snapshot %s does not come back; its data are gone"
-                            .formatted(key, name));
+                    "%s: the snapshot %s is not restored; its data are gone".formatted(key, name));
         } else if (change.effect() == ObjectChange.Effect.ADDED && now.isPresent()) {
-            notes.add("%s: the snapshot %s stays".formatted(key, name));
+            notes.add("%s: the snapshot %s is not deleted".formatted(key, name));
         } else if (now.isPresent() && (isEdit || change.setting("snaptime").isEmpty())) {
             // The same snapshot was edited. With another time it is another one of that name.
             List<SettingChange> edits = new ArrayList<>();

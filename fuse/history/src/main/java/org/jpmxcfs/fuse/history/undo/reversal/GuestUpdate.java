@@ -118,7 +118,7 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
         }
         if (!dropped.isEmpty()) {
             remarks.add(
-                    "%s: Proxmox's save also removed %s"
+                    "%s: when saving the file, Proxmox also removed %s"
                             .formatted(present.key(), Printable.line(String.join(", ", dropped))));
         }
         return remarks;

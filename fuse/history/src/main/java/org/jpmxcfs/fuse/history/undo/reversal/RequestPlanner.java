@@ -115,12 +115,13 @@ public final class RequestPlanner {
         Optional<ObjectFile> file = ObjectFile.read(path, content);
         String fault;
         if (file.isEmpty()) {
-            fault = "is no file of settings that Proxmox's API edits";
+            fault = "is not a configuration file that Proxmox's API can edit";
         } else if (content.isPresent()
                 && !ConfigCheck.isReadWhole(path, content.get(), clusterFirewall)) {
-            fault = "has or would get a line that Proxmox does not read as it is written";
+            fault = "has or would get a line that Proxmox would ignore or misread";
         } else if (!isPlain(file.get())) {
-            fault = "has or would get a comment or an unknown setting, which a request may drop";
+            fault =
+                    "has or would get a comment or an unknown setting, which Proxmox's API may drop";
         } else {
             return file.get();
         }
@@ -196,7 +197,7 @@ public final class RequestPlanner {
                         .toList();
         if (parts.size() > REQUESTS_MAX) {
             throw new NoRequestException(
-                    "it would take more than %d requests".formatted(REQUESTS_MAX));
+                    "the undo needs more than %d API requests".formatted(REQUESTS_MAX));
         }
         List<Step> steps = new ArrayList<>();
         for (ObjectChange part : parts) {
@@ -275,7 +276,8 @@ public final class RequestPlanner {
                         : new Call(route.requestFor(part, object));
         if (UNSAFE_ROUTE.matcher(call.request().route()).find()
                 || (key.name().contains("/") && route.route().contains("{"))) {
-            throw new NoRequestException("an id cannot be part of the route of a request");
+            throw new NoRequestException(
+                    "the id of an object contains characters that are not safe in an API path");
         } else if (client == Client.SHELL && call.request().parameters().containsValue("")) {
             throw new NoRequestException("pvesh cannot send an empty value");
         }
@@ -289,18 +291,19 @@ public final class RequestPlanner {
         ObjectKind kind = part.key().kind();
         if (kind == ObjectKind.JOB
                 && !object.setting(ConfigObject.TYPE).orElse("").equals("vzdump")) {
-            throw new NoRequestException("of the jobs, only those for backups have a safe request");
+            throw new NoRequestException(
+                    "only backup jobs can be changed safely through Proxmox's API");
         } else if (part.effect() == Effect.ADDED
                 && (kind == ObjectKind.JOB || kind == ObjectKind.POOL)
                 && !part.key().name().matches("(.*/)?[A-Za-z][^/:]*")) {
             throw new NoRequestException(
-                    "Proxmox creates no %s whose id does not begin with a letter"
+                    "Proxmox's API cannot create a %s whose id does not begin with a letter"
                             .formatted(kind.label()));
         } else if (part.effect() == Effect.REMOVED
                 && kind.isInUserFile()
                 && isGranted(part.key(), goal)) {
             throw new NoRequestException(
-                    "with a %s, Proxmox would also remove the permissions that name it"
+                    "when removing a %s, Proxmox would also remove the permissions that refer to it"
                             .formatted(kind.label()));
         }
     }

@@ -135,7 +135,10 @@ class PlanWriterTest {
                         .orElseThrow();
 
         assertTrue(arguments().contains("--revert=cores"), arguments().toString());
-        assertTrue(trouble.contains("a part may be pending: see 'qm pending 103'"), trouble);
+        assertTrue(
+                trouble.contains(
+                        "some settings may be left as pending changes: see 'qm pending 103'"),
+                trouble);
     }
 
     @Test
@@ -233,7 +236,7 @@ class PlanWriterTest {
         assertEquals(isWritten, Files.exists(directory.resolve("tree/jobs.cfg")));
         assertEquals(isWritten ? 2 : 0, done.size());
         assertTrue(
-                isWritten ? trouble.isEmpty() : trouble.endsWith("to 1 file was set back"),
+                isWritten ? trouble.isEmpty() : trouble.endsWith("to 1 file were rolled back"),
                 trouble);
     }
 
@@ -250,7 +253,9 @@ class PlanWriterTest {
 
         assertEquals("cores: 8\n", Files.readString(guest));
         assertEquals(List.of(GUEST), done.stream().map(RestorationPlan.Action::path).toList());
-        assertTrue(trouble.contains("vm 103 could not be set back (it was changed again"), trouble);
+        assertTrue(
+                trouble.contains("vm 103 could not be rolled back (the file was changed again"),
+                trouble);
     }
 
     @Test
@@ -276,7 +281,7 @@ class PlanWriterTest {
         String trouble = plan.carryOut(plan.actions(), done -> {}).orElseThrow();
 
         assertEquals("cores: 4\nname: other\n", Files.readString(guest));
-        assertTrue(trouble.endsWith("to 1 file was set back"), trouble);
+        assertTrue(trouble.endsWith("to 1 file were rolled back"), trouble);
     }
 
     @ParameterizedTest

@@ -102,7 +102,7 @@ class ClusterUpdateTest {
 
         assertEquals(List.of(), update.missedIn(withDefault));
         assertEquals(
-                List.of("jobs.cfg: Proxmox's save also changed enabled of job j"),
+                List.of("jobs.cfg: when saving the file, Proxmox also changed enabled of job j"),
                 update.remarksOn(withDefault));
         assertEquals(List.of("mode of job j"), update.missedIn(content("vzdump: j|>vmid 100|")));
         assertEquals(

@@ -48,8 +48,8 @@ class FileReversalTest {
                 "a|;   -;    b|;    notes exists again",
                 "a|;   b|;   -;     notes no longer exists",
                 "-;    a|;   b|;    notes was changed since it was created",
-                "a|;   b|;   b|\0|; notes is no text, and was changed again",
-                "a\0|; b|;   b|c|;  notes is no text, and was changed again",
+                "a|;   b|;   b|\0|; notes was changed again, and cannot be merged because it is not a text file",
+                "a\0|; b|;   b|c|;  notes was changed again, and cannot be merged because it is not a text file",
                 "a|b|; A|b|; A|B|;  notes was changed again in the same lines (B)",
                 "a|b|; a|B|; A|B|;  notes was changed again in the same lines (A)",
                 "a|b|; a|B|; a|;    notes was changed again in the same lines (B)",
@@ -113,7 +113,7 @@ class FileReversalTest {
         assertEquals("# y|dir: a|>path /a|", ShortForm.of(reversal.content()));
         assertEquals(
                 List.of(
-                        "storage.cfg: comments and lines that Proxmox cannot read stay as they are now"),
+                        "storage.cfg: comments and lines that Proxmox cannot read are not reverted"),
                 reversal.notes());
     }
 

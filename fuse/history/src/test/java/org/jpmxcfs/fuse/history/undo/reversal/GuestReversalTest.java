@@ -27,15 +27,15 @@ class GuestReversalTest {
                 "a disk that the change forgot; cores: 1|scsi0: $A|; cores: 1|; cores: 1|scsi0: $A|; check that $A still exists",
                 "an unused one that it forgot; cores: 1|unused3: $A|; cores: 1|; cores: 1|unused3: $A|; check that $A still exists",
                 "an unused one that it attached; cores: 1|unused3: $A|; cores: 1|scsi0: $A|; cores: 1|unused3: $A|; ''",
-                "options and size of a disk; scsi0: $A,size=1G|; scsi0: $A,ssd=1,size=2G|; scsi0: $A,size=2G|; keeps its size",
+                "options and size of a disk; scsi0: $A,size=1G|; scsi0: $A,ssd=1,size=2G|; scsi0: $A,size=2G|; keeps its current size",
                 "a disk that is named twice; cores: 1|scsi0: $A|scsi1: $A|; cores: 2|scsi0: $A|scsi1: $A|; cores: 1|scsi0: $A|scsi1: $A|; ''",
                 "a new disk beside an unused one; cores: 1|unused0: $B|; cores: 1|scsi0: $A|unused0: $B|; cores: 1|unused0: $B|unused1: $A|; ''",
-                "a disk of any name; scsi0: drbd:pm-1_103,size=1G|; scsi0: drbd:pm-1_103,size=2G|; scsi0: drbd:pm-1_103,size=2G|; keeps its size",
+                "a disk of any name; scsi0: drbd:pm-1_103,size=1G|; scsi0: drbd:pm-1_103,size=2G|; scsi0: drbd:pm-1_103,size=2G|; keeps its current size",
                 "a new one; cores: 1|; cores: 1|scsi0: local:103/a.raw|; cores: 1|unused0: local:103/a.raw|; ''",
-                "an unused one that it found; cores: 1|; cores: 1|unused0: $A|; cores: 1|unused0: $A|; $A stays unused",
+                "an unused one that it found; cores: 1|; cores: 1|unused0: $A|; cores: 1|unused0: $A|; $A is kept as an unused disk",
                 "a passed-through disk; cores: 1|; cores: 1|scsi0: /dev/sdb|; cores: 1|; ''",
                 "a cloud-init drive; cores: 1|ide2: nas:vm-103-cloudinit|; cores: 1|; cores: 1|ide2: nas:vm-103-cloudinit|; ''",
-                "enrolled certificates; efidisk0: $A|; efidisk0: $A,ms-cert=2023|; efidisk0: $A,ms-cert=2023|; keeps its ms-cert",
+                "enrolled certificates; efidisk0: $A|; efidisk0: $A,ms-cert=2023|; efidisk0: $A,ms-cert=2023|; keeps its current ms-cert",
                 "a generation id; cores: 1|vmgenid: 1-a|; cores: 2|vmgenid: 2-b|; cores: 1|vmgenid: 2-b|; vmgenid stays",
                 "a template that was unmarked; cores: 1|template: 1|; cores: 1|; cores: 1|template: 1|; ''",
                 "an applied value; memory: 512||[PENDING]|memory: 64|; memory: 64|; memory: 512|; ''",
@@ -44,9 +44,9 @@ class GuestReversalTest {
                 "an applied detachment; cores: 1|scsi0: $A||[PENDING]|delete: scsi0|; cores: 1|unused0: $A|; cores: 1|scsi0: $A|; ''",
                 "an applied request for a volume; cores: 1||[PENDING]|scsi0: nas:8|; cores: 1|scsi0: $A|; cores: 1|unused0: $A|; ''",
                 "a pending exchange; scsi0: $A|unused0: $B|; scsi0: $A||[PENDING]|scsi0: $B|; scsi0: $A|unused0: $B|; ''",
-                "another disk on another bus; scsi0: $A|; sata0: $B|unused0: $A|; scsi0: $A|unused0: $B|; $A takes the place of $B",
+                "another disk on another bus; scsi0: $A|; sata0: $B|unused0: $A|; scsi0: $A|unused0: $B|; $A replaces $B",
                 "a CD; cores: 1|; cores: 1|ide2: $A,media=cdrom|; cores: 1|; ''",
-                "a deleted snapshot; cores: 1||[s]|snaptime: 1|; cores: 1|; cores: 1|; the snapshot s does not come back",
+                "a deleted snapshot; cores: 1||[s]|snaptime: 1|; cores: 1|; cores: 1|; the snapshot s is not restored",
                 "an edited snapshot; cores: 1||[s]|cores: 1|snaptime: 1|; cores: 1||[s]|cores: 2|snapstate: delete|snaptime: 1|; cores: 1||[s]|cores: 1|snapstate: delete|snaptime: 1|; ''",
                 "a snapshot that was taken again; cores: 1||[s]|cores: 1|snaptime: 1|; cores: 1||[s]|cores: 2|snaptime: 2|; cores: 1||[s]|cores: 2|snaptime: 2|; ''",
                 "a pending removal; cores: 1|onboot: 1|; cores: 1|onboot: 1||[PENDING]|delete: !onboot|; cores: 1|onboot: 1|; ''",
@@ -104,8 +104,8 @@ class GuestReversalTest {
                 "scsi0: $A|; scsi0: $A,ssd=1|; scsi0: $B,ssd=1|unused0: $A|; scsi0 of vm 103 was changed again",
                 "scsi0: $A|; unused0: $A|; cores: 1|; unused0 of vm 103 was changed again",
                 "cores: 1|; cores: 1|scsi0: $A|; boot: order=scsi0|scsi0: $A|; boot of vm 103 was changed again",
-                "scsi0: /dev/sdb|; cores: 1|; cores: 1|sata0: /dev/sdb|; has attached /dev/sdb elsewhere",
-                "scsi0: $A|; unused0: $A|; sata0: $A||[PENDING]|delete: sata0|; elsewhere",
+                "scsi0: /dev/sdb|; cores: 1|; cores: 1|sata0: /dev/sdb|; has attached /dev/sdb in another slot",
+                "scsi0: $A|; unused0: $A|; sata0: $A||[PENDING]|delete: sata0|; in another slot",
                 "scsi0: $A|; scsi0: $A,ssd=1|; scsi0: $A,ssd=0|; scsi0 of vm 103 was changed again",
                 "scsi0: $A|; unused0: $A|; scsi0: $B|unused0: $A|; scsi0 of vm 103 was changed again",
             })
@@ -122,12 +122,12 @@ class GuestReversalTest {
             delimiter = ';',
             quoteCharacter = '"',
             value = {
-                "a move; scsi0: $A|; scsi0: $B|unused0: $A|; $A lacks what was written",
-                "one that deleted its source; scsi0: $X|; scsi0: $B|; $X lacks what was written",
+                "a move; scsi0: $A|; scsi0: $B|unused0: $A|; $A lacks the data written",
+                "one that deleted its source; scsi0: $X|; scsi0: $B|; $X lacks the data written",
                 "one that was pending; scsi0: $A||[PENDING]|scsi0: $B|; scsi0: $B|unused0: $A|; $A lacks",
-                "an EFI disk; efidisk0: $A|; efidisk0: $B|unused0: $A|; $A lacks what was written",
-                "a passed-through disk; scsi0: /dev/sdb|; scsi0: $B|; /dev/sdb lacks what was written since",
-                "a bind mount; mp0: /a,mp=/x|; mp0: /b,mp=/x|; /a lacks what was written since",
+                "an EFI disk; efidisk0: $A|; efidisk0: $B|unused0: $A|; $A lacks the data written",
+                "a passed-through disk; scsi0: /dev/sdb|; scsi0: $B|; /dev/sdb lacks the data written since",
+                "a bind mount; mp0: /a,mp=/x|; mp0: /b,mp=/x|; /a lacks the data written since",
                 "a missing volume; cores: 1|scsi0: $X|; cores: 2|; $X is not on its storage",
                 "a missing unused one; cores: 1|unused3: $X|; cores: 2|; $X is not on its storage",
                 "the disk of a snapshot; cores: 1||[s]|scsi0: $A|; cores: 2||[s]|scsi0: $B|; snapshot s is on $B now",
@@ -165,7 +165,7 @@ class GuestReversalTest {
 
         assertEquals(
                 List.of(
-                        "vm 103: cores is set back already, but that is pending until the guest restarts"),
+                        "vm 103: cores is already reverted, but the value is pending until the guest restarts"),
                 reversal.notes());
     }
 
@@ -193,7 +193,7 @@ class GuestReversalTest {
         assertEquals(after, ShortForm.of(reversal.content()));
         assertTrue(
                 reversal.notes()
-                        .contains("vm 103: lines that Proxmox cannot read stay as they are now"));
+                        .contains("vm 103: lines that Proxmox cannot read are not reverted"));
     }
 
     @Test
