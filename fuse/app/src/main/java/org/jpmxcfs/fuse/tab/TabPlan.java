@@ -52,7 +52,7 @@ public record TabPlan(
         boolean undone,
         String reason) {
     static final String HIDDEN =
-            "it involves a secret, a file without settings, or something that you may not see";
+            "the change involves a secret, a file without settings, or an object that you have no permission to see";
 
     /** The fields are as in {@link TabChanges.Row}. */
     public record Edit(
@@ -86,7 +86,8 @@ public record TabPlan(
             String source, Change change, UndoPlan plan, AllowList allowed, GuestFinder guests)
             throws IOException {
         if (!plan.remaining().isEmpty()) {
-            return forShell(source, change, "its undo would not repair all that it has broken");
+            return forShell(
+                    source, change, "the undo would not repair everything that the change broke");
         }
         List<ObjectKey> shown = allowed.objectsOf(change).stream().map(ChangedObject::key).toList();
         List<Edit> edits = new ArrayList<>();

@@ -82,9 +82,12 @@ public record TabUndo(
         ObjectKind kind = update.present().key().kind();
         String name = change.name();
         if (update.changesSlot() || update.exchangesDisk()) {
-            return Optional.of("a volume would change its slot, or take that of another one");
+            return Optional.of(
+                    "a volume would move to another disk slot, or replace another volume");
         } else if (!GuestUpdate.isForApi(change) || !Disclosure.TAB.shows(kind, name)) {
-            return Optional.of(name + " is secret or unknown, or only a write of the file sets it");
+            return Optional.of(
+                    name
+                            + " is a secret or unknown setting, or cannot be set through Proxmox's API");
         }
         SettingRow row = KnownSettings.of(kind, name);
         boolean needsRoot =

@@ -75,7 +75,8 @@ class ClusterCommandTest {
 
     @Test
     void shouldRefuseWhatCanNotBeANameOrAnAddress() throws IOException {
-        assertRefused("a cluster's name has up to 15 letters", create("a".repeat(16)));
+        assertRefused(
+                "a cluster's name must consist of at most 15 letters", create("a".repeat(16)));
         assertRefused(
                 "'no_name' cannot be a node name", cluster("create", "home", "--node=no_name"));
         assertRefused(
@@ -142,7 +143,7 @@ class ClusterCommandTest {
         // then
         assertEquals(0, run.status(), run.err());
         assertTrue(
-                run.out().contains("nodes/node2 belongs to another node and is kept, 1 file\n"),
+                run.out().contains("nodes/node2 belongs to another node and is kept (1 file)\n"),
                 run.out());
         assertFalse(NodeState.isMember(new DataDirectory(dir)));
         try (StoppedNode node = open()) {

@@ -133,7 +133,7 @@ class ClusterJoinTest {
         assertEquals(new SnapshotMetadata(0, 0, List.of()), mark.mark());
         assertTrue(mark.isNewcomer());
         assertEquals(List.of("node1", "node2"), names());
-        assertRefused("this token is not good for node node2", again);
+        assertRefused("this token is not valid for node node2", again);
     }
 
     @Test

@@ -87,8 +87,7 @@ class JournalCommandTest {
 
         // then
         assertEquals(
-                "jpmxcfs: entry 99 is not in the journal: it holds 1 to 20; give --from within"
-                        + " that\n",
+                "jpmxcfs: entry 99 is not in the journal: it holds entries 1 to 20; give --from within that range\n",
                 run.err());
         assertEquals(1, run.status());
     }

@@ -152,7 +152,7 @@ class NodeCommandTest {
 
         // then
         assertEquals(0, done.status(), done::toString);
-        assertTrue(nextStart().endsWith("serves it alone"), nextStart());
+        assertTrue(nextStart().endsWith("serves the tree as a standalone node"), nextStart());
         assertFalse(Files.exists(fresh.resolve("etc/vzdump.conf")));
         assertEquals("memory: 2048", read(fresh, GUEST));
         assertEquals("", read(fresh, "storage.cfg"));
@@ -364,7 +364,7 @@ class NodeCommandTest {
                         PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));
             }
         }
-        assertTrue(nextStart().endsWith("serves it in cluster lab"), nextStart());
+        assertTrue(nextStart().endsWith("serves the tree in cluster lab"), nextStart());
         assertEquals("memory: 1024", read(fresh, GUEST));
     }
 

@@ -74,7 +74,8 @@ class DamagedDirectoryTest {
         assertEquals(Optional.empty(), LossNote.in(new DataDirectory(dir)).warning());
         dir = killed;
         Files.delete(dir.resolve("config.db"));
-        assertContains(startWith("de"), "the tree as of entry 3 (20", "no clean stop confirms");
+        assertContains(
+                startWith("de"), "the tree as of entry 3 (20", "no clean shutdown was recorded");
     }
 
     @Test
@@ -144,7 +145,8 @@ class DamagedDirectoryTest {
 
         // then
         IOException refusal = assertThrows(IOException.class, () -> StoredNode.open(dir));
-        assertContains(refusal.getMessage(), "not known to have been empty", "db import");
+        assertContains(
+                refusal.getMessage(), "the journal cannot be replayed without it", "db import");
         assertContains(
                 run("restore", "/", "--at=now", "--into=" + temp.resolve("a.db")).err(),
                 "the copy may be incomplete");
@@ -236,7 +238,7 @@ class DamagedDirectoryTest {
         }
 
         // then
-        assertContains(startWith("it"), "rebuilt from the journal", "The old one is kept");
+        assertContains(startWith("it"), "rebuilt from the journal", "The old file is backed up");
     }
 
     private void runAndWrite(String path, String text) throws IOException {

@@ -115,13 +115,13 @@ class TabPlanTest {
                     user.cfg; pool:1st::::; ''; no pool whose id does not begin with a letter
                     jobs.cfg; vzdump: 1st; ''; no job whose id does not begin with a letter
                     jobs.cfg; vzdump: j~ protected 1; vzdump: j; protected only together with storage
-                    storage.cfg; dir: aa~ path /a; dir: aa~ path /b; no safe request sets path
+                    storage.cfg; dir: aa~ path /a; dir: aa~ path /b; path cannot be reverted safely
                     storage.cfg; # mine~dir: aa; # mine~dir: aa~ disable; storage.cfg has or would get a comment
                     datacenter.cfg; http_proxy: http://a:SECRET@b; keyboard: de; a secret
                     datacenter.cfg; new-option: SECRET; keyboard: de; you may not see
                     firewall/100.fw; [RULES]~IN DROP~OUT DROP; [RULES]~IN ACCEPT~OUT ACCEPT; several edits of a firewall
                     firewall/100.fw; [OPTIONS]~enable: 1; [OPTIONS]~enable: 0~[RULES]~IN DROP; several edits of a firewall
-                    firewall/100.fw; [RULES]~IN DROP -source dc/gone; [RULES]~IN DROP -source dc/gone~OUT DROP; does not read as it is written
+                    firewall/100.fw; [RULES]~IN DROP -source dc/gone; [RULES]~IN DROP -source dc/gone~OUT DROP; would ignore or misread
                     nodes/node1/qemu-server/100.conf; name: a; name: b; the configuration of a guest
                     priv/storage/nas.pw; ''; ''; a secret
                     """)
@@ -296,7 +296,7 @@ class TabPlanTest {
         history.save("a@pve", WEB, "name: new\n");
 
         assertEquals("there is no change " + change, refusal(OWNER, change).reason());
-        assertTrue(refusal(AUDITOR, change).reason().contains("vm 100 is another guest now"));
+        assertTrue(refusal(AUDITOR, change).reason().contains("vm 100 is now a different guest"));
     }
 
     @Test

@@ -113,7 +113,9 @@ class TabUndoTest {
                                 () -> history.tab().undo(OWNER, 100, change, List.of()))
                         .getMessage();
 
-        assertTrue(refusal.contains("it would add a finding") && !refusal.contains("777"), refusal);
+        assertTrue(
+                refusal.contains("the undo would cause a finding") && !refusal.contains("777"),
+                refusal);
     }
 
     @ParameterizedTest
@@ -213,7 +215,7 @@ class TabUndoTest {
         assertEquals(List.of(), plan.requests());
         assertEquals(
                 List.of(
-                        "vm 100: memory is set back already, but that is pending until the guest restarts"),
+                        "vm 100: memory is already reverted, but the value is pending until the guest restarts"),
                 plan.notes());
     }
 

@@ -129,7 +129,7 @@ public final class DataDirLock implements AutoCloseable {
             boolean isFile = Files.isRegularFile(Path.of(there.getFile()));
             return isFile ? "it is a file" : "its disk fails: see 'dmesg'";
         }
-        return e instanceof NoSuchFileException ? "it cannot be made there" : FailureText.of(e);
+        return e instanceof NoSuchFileException ? "it cannot be created there" : FailureText.of(e);
     }
 
     /** Whether both files still exist, so that other processes see the lock. */
@@ -289,7 +289,7 @@ public final class DataDirLock implements AutoCloseable {
                                     DaemonCommands.ofObserver().start(),
                                     DaemonCommands.ofPmxcfs().stop()));
         }
-        String remedy = "; wait for that one";
+        String remedy = "; wait for that daemon to exit";
         if (note.size() > 1) {
             Path point = Path.of(note.get(1));
             DaemonCommands daemon =

@@ -100,7 +100,8 @@ public final class DataDirectoryWatch implements AutoCloseable {
         } catch (DataDirLock.InUseException e) {
             isEvicted = true;
             LOG.error(
-                    "the data directory was taken from this node, which ends: {}", e.getMessage());
+                    "this daemon stops, because another process has taken over its data directory: {}",
+                    e.getMessage());
             owner.evicted();
             return BackgroundTask.END;
         } catch (IOException | RuntimeException e) {

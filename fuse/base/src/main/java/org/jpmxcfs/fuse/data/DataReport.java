@@ -58,7 +58,10 @@ public final class DataReport {
                     unusable.size() == 1
                             ? ""
                             : " and " + Plural.of(unusable.size() - 1, "other segment");
-            findings.add(unusable.get(0) + others + ": stale, unreadable, or of another journal");
+            findings.add(
+                    unusable.get(0)
+                            + others
+                            + ": outdated, unreadable, or part of another journal");
         }
         journal.gaps().forEach(gap -> findings.add(gap.sentence()));
         long known =
@@ -101,11 +104,14 @@ public final class DataReport {
         }
         verdict.facts().filled().stream()
                 .filter(gap -> !gap.hasEntries())
-                .map(gap -> "restore the sequence of records at " + gap.file().getFileName())
+                .map(
+                        gap ->
+                                "repair the order of the journal records in "
+                                        + gap.file().getFileName())
                 .distinct()
                 .forEach(steps::add);
         if (verdict.cut().isPresent()) {
-            steps.add("end the journal at entry " + verdict.journalEnd());
+            steps.add("truncate the journal after entry " + verdict.journalEnd());
         }
         return steps;
     }
@@ -139,7 +145,7 @@ public final class DataReport {
                     : "no change is missing in that tree";
         }
         if (verdict.facts().member().isPresent()) {
-            return "the cluster has any later changes";
+            return "any later changes will be fetched from the cluster";
         }
         if (verdict.facts().database() == DatabaseVerdict.CHANGED) {
             return "";
@@ -149,7 +155,9 @@ public final class DataReport {
                 || !journal.unusable().isEmpty()) {
             return "it is not known whether later changes existed";
         }
-        return isUsable() ? "" : "no later entry is known, but no clean stop confirms that";
+        return isUsable()
+                ? ""
+                : "no later entry is known, but some may have existed, because no clean shutdown was recorded";
     }
 
     /**
@@ -201,13 +209,15 @@ public final class DataReport {
                         .append(String.join("; ", findings()))
                         .append('.');
         if (!repairs().isEmpty()) {
-            text.append(" The start had to ")
+            text.append(" To start, the daemon had to ")
                     .append(String.join(", and to ", repairs()))
                     .append('.');
         }
         text.append(outcome);
         if (!kept.isEmpty()) {
-            text.append(" The former files are kept as %s/*.damaged-*.".formatted(data.journal()));
+            text.append(
+                    " The original files are backed up as %s/*.damaged-*."
+                            .formatted(data.journal()));
         }
         if (openGap().isPresent()) {
             text.append(
@@ -227,7 +237,7 @@ public final class DataReport {
         return switch (verdict.action()) {
             case AWAIT_REPAIR ->
                     Optional.of(
-                            "%s: put the file back from a backup, or run %s to continue with %s"
+                            "%s: restore the file from a backup, or run %s to continue with %s"
                                     .formatted(
                                             withDatabase(verdict.cut().orElseThrow().sentence()),
                                             repairCommand(),
@@ -279,7 +289,7 @@ public final class DataReport {
 
     /** What to do about a gap that no repair can close. */
     public String remedyOfGap() {
-        return "put the file back from a backup, or repeat the repair after further changes; to begin a new history instead, "
+        return "restore the file from a backup, or repeat the repair after further changes; to begin a new history instead, "
                 + (verdict.facts().member().isPresent()
                         ? remedyOfMember(data)
                         : "start and stop the node, then run "

@@ -57,7 +57,7 @@ public final class DatabaseImport {
             String superseded =
                     supersededCount == 0
                             ? ""
-                            : " It lacks %s of the journal: see 'jpmxcfs history --superseded'."
+                            : " The imported database lacks %s recorded in the journal: see 'jpmxcfs history --superseded'."
                                     .formatted(Plural.of(supersededCount, "change"));
             return "%d changed, %d added, %d removed; recorded as entries %d to %d. %s.%s"
                     .formatted(

@@ -157,12 +157,12 @@ final class DatabaseSurvey {
                 && (Files.exists(data.base()) || ReadOnlyJournal.isIn(data.journal()))) {
             throw new StoreException(
                     StoreException.Reason.MISMATCH,
-                    "%s holds no journal, but %s continues one up to entry %d"
+                    "%s holds no journal, but %s was written from a journal, up to entry %d"
                             .formatted(
                                     data.journal(),
                                     data.database(),
                                     found.position().appliedIndex()),
-                    "put it back, or continue from the database alone by "
+                    "restore the journal, or continue from the database alone with "
                             + Backups.importCommand(data.database(), data.database()),
                     null);
         }

@@ -260,7 +260,8 @@ public final class Examination {
             try {
                 synced = Math.max(synced, AuditChain.lastIndexIn(data.journal(), journal));
             } catch (IOException e) {
-                LOG.debug("the hash chain says nothing about the journal's end", e);
+                LOG.debug(
+                        "cannot read the number of the last journal entry from the hash chain", e);
             }
         }
         return new DataFacts.Evidence(synced, isStopped);

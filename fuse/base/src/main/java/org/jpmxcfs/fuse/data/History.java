@@ -45,10 +45,12 @@ public record History(
 
     public History {
         if (age.compareTo(Duration.ofMinutes(1)) < 0) {
-            throw new IllegalArgumentException("history of " + age + " is below a minute");
+            throw new IllegalArgumentException(
+                    "the age limit of the history, " + age + ", is below a minute");
         }
         if (bytes < BYTES_MIN) {
-            throw new IllegalArgumentException("history of " + bytes + " bytes is below 1MiB");
+            throw new IllegalArgumentException(
+                    "the size limit of the history, " + bytes + " bytes, is below 1MiB");
         }
     }
 

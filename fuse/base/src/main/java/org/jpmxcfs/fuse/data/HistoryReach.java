@@ -72,10 +72,11 @@ public record HistoryReach(Duration present, Optional<Duration> expected, String
                         : Plural.of(present.toMinutes(), "minute");
         String cause =
                 bytesMax < limits.bytes()
-                        ? "its disk leaves it %d MiB: make room there".formatted(bytesMax >> 20)
-                        : "it has reached the size of --history=%s: raise that, or name only a size"
+                        ? "only %d MiB of the disk are available for the history: free some disk space"
+                                .formatted(bytesMax >> 20)
+                        : "the history has reached the size limit of --history=%s: raise that limit, or give only a size"
                                 .formatted(limits.text());
-        return "the history reaches back only %s, less than its age limit, since %s"
+        return "the history reaches back only %s, less than its age limit, because %s"
                 .formatted(reach, cause);
     }
 }

@@ -52,7 +52,7 @@ record JournalBase(Path file, long index) {
 
     /** Why {@link #of} has found none. */
     static String absence(DataDirectory data) {
-        return "%s, the tree that the journal begins with, is %s, and that tree is not known to have been empty"
+        return "%s, the tree that the journal begins with, is %s, and the journal cannot be replayed without it"
                 .formatted(
                         data.base(),
                         Files.exists(data.base()) ? "damaged or " + OF_ANOTHER : "missing");
@@ -123,19 +123,19 @@ record JournalBase(Path file, long index) {
             }
             // Retention gives the base up on a full disk, and writes it again.
             return Optional.of(
-                    "%s, the tree that the journal begins with, was %s. There is no history until the disk has space for it."
+                    "%s, the tree that the journal begins with, was %s. There is no history until the disk has space for a new copy of that file."
                             .formatted(data.base(), trouble));
         }
         if (isNew) {
             return Optional.empty();
         }
         return Optional.of(
-                "%s, the tree that the journal begins with, was %s. The history now begins after entry %d; what was before cannot be shown any more.%s"
+                "%s, the tree that the journal begins with, was %s. The history now begins after entry %d; earlier changes can no longer be shown.%s"
                         .formatted(
                                 data.base(),
                                 trouble,
                                 materializer.flushedIndex(),
-                                kept.map(old -> " The old one is kept as " + old + ".")
+                                kept.map(old -> " The old file is backed up as " + old + ".")
                                         .orElse("")));
     }
 
@@ -156,7 +156,7 @@ record JournalBase(Path file, long index) {
         }
         return base.appliedIndex() + 1 < journal.firstIndex()
                         || base.appliedIndex() > journal.lastIndex()
-                ? "at entry %d, while the journal has %d to %d"
+                ? "at entry %d, while the journal has entries %d to %d"
                         .formatted(base.appliedIndex(), journal.firstIndex(), journal.lastIndex())
                 : "";
     }

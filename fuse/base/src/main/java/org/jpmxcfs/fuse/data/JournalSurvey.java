@@ -300,7 +300,7 @@ final class JournalSurvey {
                             unreadable,
                             progress);
         } catch (IOException e) {
-            LOG.debug("the gaps of the journal cannot be bridged", e);
+            LOG.debug("cannot reconstruct the history across the gaps in the journal", e);
             return Optional.empty();
         }
     }

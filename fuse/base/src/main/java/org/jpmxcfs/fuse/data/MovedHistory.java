@@ -32,7 +32,7 @@ public final class MovedHistory {
             return DataDirLock.take(DataDirectory.OBSERVED);
         } catch (DataDirLock.InUseException running) {
             throw new UserException(
-                    "an observer has the history of this node: stop it with "
+                    "a running observer is using the history of this node: stop it with "
                             + DaemonCommands.ofObserver().stop(),
                     running);
         }

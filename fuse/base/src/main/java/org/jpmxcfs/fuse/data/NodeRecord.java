@@ -103,7 +103,7 @@ public record NodeRecord(
             return otherwise;
         } catch (JsonProcessingException damaged) {
             throw new UserException(
-                    "%s cannot be read (%s): use the version that wrote it, or delete it, and the node is what its other files say"
+                    "%s cannot be read (%s): use the jpmxcfs version that wrote this file, or delete it; the state of the node is then derived from the other files in the data directory"
                             .formatted(file, damaged.getOriginalMessage()),
                     damaged);
         }
@@ -277,7 +277,7 @@ public record NodeRecord(
     private static void requireUnused(DataDirectory data, Path place) throws UserException {
         if (!place.equals(data.path()) && DataDirLock.isTaken(new DataDirectory(place))) {
             throw new UserException(
-                    "%s has the tree of this node, which did not join, and is in use: run 'jpmxcfs umount' with its mount point, and try this again"
+                    "%s is in use, and holds the tree that this node had before its unfinished join: run 'jpmxcfs umount' with its mount point, and try again"
                             .formatted(place));
         }
     }

@@ -30,7 +30,7 @@ public record OtherNodes(Tree tree, String ownName) {
                         .filter(file -> !file.isDirectory())
                         .filter(file -> tree.pathOf(file.inode()).startsWith(directory))
                         .count();
-        return "nodes/%s belongs to another node and is kept, %s"
+        return "nodes/%s belongs to another node and is kept (%s)"
                 .formatted(Names.toText(node), Plural.of(count, "file"));
     }
 

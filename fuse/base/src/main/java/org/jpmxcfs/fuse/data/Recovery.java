@@ -224,7 +224,7 @@ public final class Recovery {
         if (examination.mayBeBackup()) {
             long index = examination.origin().position().appliedIndex();
             notices.accept(
-                    "%s lacked %s of the journal, and was brought up to date. If you have put it back to get its older tree, run 'jpmxcfs restore / --at=%d --exact'."
+                    "%s lacked %s of the journal, and was brought up to date. If you restored this file from a backup to return to its older tree, run 'jpmxcfs restore / --at=%d --exact'."
                             .formatted(
                                     data.database(),
                                     new EntryRange(index + 1, examination.verdict().journalEnd())
@@ -238,7 +238,7 @@ public final class Recovery {
                 + switch (examination.origin().kind()) {
                     case MISSING -> " was missing";
                     case UNREADABLE -> " cannot be read";
-                    case BAD_ROWS -> " was damaged: rows were not as they had been written";
+                    case BAD_ROWS -> " was damaged: some rows differ from what jpmxcfs wrote";
                     default ->
                             examination.verdict().facts().database() == DatabaseVerdict.DAMAGED
                                     ? " could not be used"
@@ -297,7 +297,7 @@ public final class Recovery {
         List<Path> kept = isNeeded ? repair.run(marks) : List.of();
         if (verdict.isCutUnsynced() && report.repairs().size() == 1 && report.openGap().isEmpty()) {
             LOG.info(
-                    "{}: the power had failed; the journal continues after entry {}, without what no sync had covered; the files as they were are kept as {}",
+                    "{}: after a power failure, the journal continues after entry {}; later entries had not been synced to disk and are discarded; the original files are backed up as {}",
                     data.journal(),
                     verdict.journalEnd(),
                     kept);
@@ -380,7 +380,7 @@ public final class Recovery {
                 "the journal could not be replayed, so the history began again",
                 clock.instant());
         notices.accept(
-                "%s. This node serves the tree of config.db, with a new journal. The old one is kept as %s."
+                "%s. This node serves the tree of config.db, with a new journal. The old journal is backed up as %s."
                         .formatted(cause, opening().putAside(data.journal(), data.base())));
     }
 
@@ -410,7 +410,7 @@ public final class Recovery {
             }
             if (hadFiles) {
                 notices.accept(
-                        "%s was missing, so this node starts with a new tree. Its previous tree stays in the journal: %s'jpmxcfs restore / --at=%d --into=FILE.db' writes it to a file."
+                        "%s was missing, so this node starts with a new tree. Its previous tree is still in the journal: %s'jpmxcfs restore / --at=%d --into=FILE.db' writes it to a file."
                                 .formatted(
                                         data.database(),
                                         isJoining
@@ -444,7 +444,7 @@ public final class Recovery {
             String cause = examination.report().cause();
             String kept = opening().putAside(data.journal(), data.base());
             notices.accept(
-                    "%s, so a new journal begins. The old one is kept as %s."
+                    "%s, so a new journal begins. The old journal is backed up as %s."
                             .formatted(cause, kept));
         }
         return opening().openAt(rebuilt);
@@ -453,7 +453,7 @@ public final class Recovery {
     /** Replaces the database by the rebuilt one. Returns where the old one is, in a sentence. */
     private String exchange() throws IOException {
         return Backups.exchange(rebuilt, data.database(), clock.instant())
-                .map(old -> " The old one is kept as " + old + ".")
+                .map(old -> " The old database is backed up as " + old + ".")
                 .orElse("");
     }
 
@@ -467,7 +467,7 @@ public final class Recovery {
                         .orElse("");
         String others = opening().putAside(data.journal(), data.base());
         notices.accept(
-                "%s. This member of a cluster copies the tree of another member; its own files are kept as %s%s."
+                "%s. This member of a cluster copies the tree of another member; its own files are backed up as %s%s."
                         .formatted(examination.report().cause(), database, others));
     }
 }

@@ -47,7 +47,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
                     isMember
                             ? ofMember(found, found.ownCluster().get())
                             : refused(
-                                    "--engine=raft: this node is in no Raft cluster; make one with 'jpmxcfs cluster create', or enter one with 'jpmxcfs cluster join'");
+                                    "--engine=raft: this node is not in a Raft cluster; create one with 'jpmxcfs cluster create', or join one with 'jpmxcfs cluster join'");
             case COROSYNC ->
                     isMember
                             ? refused(
@@ -110,7 +110,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
         }
         String warning =
                 host.isNewerThan(own)
-                        ? "corosync.conf of this machine is newer than that of the tree, and stays: write it into the mount, too"
+                        ? "corosync.conf of this machine is newer than the one in the tree, and was not overwritten: copy it into the mount"
                         : "";
         return serve(tree, Mode.COROSYNC, found, own.clusterName(), warning);
     }
@@ -118,11 +118,11 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
     private static StartDecision ofTreeWithoutCluster(StartFacts found, Tree tree) {
         if (found.engine() == Engine.COROSYNC && tree != null) {
             return refused(
-                    "--engine=corosync: the tree holds no corosync.conf, and would replace that of a cluster; to join one, delete config.db and start again");
+                    "--engine=corosync: the tree holds no corosync.conf, and could overwrite the tree of a cluster; to join a cluster, delete config.db and start again");
         }
         String warning =
                 found.host().namesOthers(found.nodeName())
-                        ? "corosync.conf of this machine names a cluster, and the tree does not: this node serves alone; to join the cluster, stop the daemon, delete config.db and start it again"
+                        ? "corosync.conf of this machine names a cluster, but the tree has no corosync.conf: this node runs standalone; to join the cluster, stop the daemon, delete config.db and start it again"
                         : "";
         return serve(tree, Mode.SINGLE, found, "", warning);
     }
@@ -138,7 +138,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
                         && !host.isOfClusterOf(found.tree(), found.nodeName());
         if (isOfOtherCluster && database == DatabaseVerdict.MISSING) {
             return refused(
-                    "config.db is missing and corosync.conf of this machine names cluster %s, but this node is a member of cluster %s: leave that with 'jpmxcfs cluster leave --to-local', or put config.db back"
+                    "config.db is missing and corosync.conf of this machine names cluster %s, but this node is a member of cluster %s: leave that cluster with 'jpmxcfs cluster leave --to-local', or restore config.db"
                             .formatted(host.clusterName(), cluster));
         }
         Tree tree = stored(found);
@@ -147,7 +147,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
         }
         String warning =
                 isOfOtherCluster
-                        ? "corosync.conf of this machine belongs to cluster %s: that of cluster %s replaces it, and a dated copy stays beside it"
+                        ? "corosync.conf of this machine belongs to cluster %s: it is replaced by the corosync.conf of cluster %s, and backed up in the same directory"
                                 .formatted(host.clusterName(), cluster)
                         : "";
         return serve(tree, Mode.MEMBER, found, cluster, warning);
@@ -179,7 +179,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
                     case DATABASE ->
                             "takes the tree of config.db, and newer changes from the journal";
                     case CHANGED_DATABASE ->
-                            "takes the tree of config.db as it is, since another program changed it or it is an older copy";
+                            "takes the tree of config.db without replaying the journal, since config.db was changed by another program or is an older copy";
                     case JOURNAL -> "rebuilds config.db from the journal";
                     case EMPTY, OF_CLUSTER -> "begins with an empty tree";
                 };
@@ -188,15 +188,15 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
                     case COROSYNC ->
                             tree == Tree.OF_CLUSTER
                                     ? "is read-only until it has the tree of cluster " + cluster
-                                    : "serves it in cluster " + cluster;
+                                    : "serves the tree in cluster " + cluster;
                     case DETACHED -> "is read-only and joins no cluster";
                     case MEMBER ->
                             (tree == Tree.OF_CLUSTER
                                             ? "copies the tree of another"
-                                            : "serves it as a")
+                                            : "serves the tree as a")
                                     + " member of cluster "
                                     + cluster;
-                    default -> "serves it alone";
+                    default -> "serves the tree as a standalone node";
                 };
         return new StartDecision(
                 tree,

@@ -134,9 +134,10 @@ public final class StoppedNode implements AutoCloseable {
                     NodeRecord left = member.leaving(data, kept);
                     return hasOwnTree ? left.movingTree(data, empty) : left;
                 });
-        progress.accept("kept the certificate as " + kept);
+        progress.accept("backed up the certificate as " + kept);
         if (hasOwnTree) {
-            progress.accept("this node keeps its own tree, as it did not get the cluster's");
+            progress.accept(
+                    "this node keeps its own tree, because it never received the cluster's tree");
         }
         return hasOwnTree;
     }

@@ -117,7 +117,7 @@ record StorageOpening(
             Instant changed =
                     Instant.ofEpochSecond(DatabasePosition.changedAtSeconds(store.file()));
             notices.accept(
-                    "There is no journal beside %s. It is taken as it is, with the tree as of %tF %<tT (version %d); what may have happened later is not in it."
+                    "There is no journal beside %s. The database is used unchanged, with the tree as of %tF %<tT (version %d); any later changes are missing."
                             .formatted(
                                     store.file(),
                                     changed.atZone(ZoneId.systemDefault()),

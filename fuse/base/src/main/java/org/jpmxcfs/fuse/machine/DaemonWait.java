@@ -45,7 +45,7 @@ public final class DaemonWait {
 
         private SlowException(int pid, Duration waited) {
             super(
-                    "does not answer within %d s, but process %d is at work; check the load and the disks of this machine, and try again"
+                    "does not answer within %d s, but process %d is busy; check the load and the disks of this machine, and try again"
                             .formatted(waited.toSeconds(), pid));
         }
     }

@@ -110,7 +110,8 @@ public final class MountPoints {
             return true;
         } catch (IOException e) {
             throw new UserException(
-                    mountPoint + ": mount point cannot be made (" + e + "); make it by hand", e);
+                    mountPoint + ": mount point cannot be created (" + e + "); create it by hand",
+                    e);
         }
     }
 
@@ -282,11 +283,10 @@ public final class MountPoints {
                     () -> Files.getFileStore(mountPoint).getUsableSpace());
             return true;
         } catch (DaemonWait.SlowException slow) {
-            throw new UserException(
-                    mountPoint + ": what is mounted here already " + slow.getMessage(), slow);
+            throw new UserException(mountPoint + ": the existing mount " + slow.getMessage(), slow);
         } catch (InterruptedIOException noAnswer) {
             throw new UserException(
-                    "%s: what is mounted here already does not answer; end its daemon, then take the mount away with 'jpmxcfs umount --lazy %1$s'"
+                    "%s: the existing mount does not answer; stop its daemon, then unmount it with 'jpmxcfs umount --lazy %1$s'"
                             .formatted(mountPoint),
                     noAnswer);
         } catch (IOException refused) {

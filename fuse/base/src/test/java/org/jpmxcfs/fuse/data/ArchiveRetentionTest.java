@@ -66,7 +66,8 @@ class ArchiveRetentionTest {
         assertWithinSize();
         HistoryReach reach = retention.reach();
         assertTrue(
-                reach.warning().contains("reached the size of --history=1d,2MiB"), reach::toString);
+                reach.warning().contains("reached the size limit of --history=1d,2MiB"),
+                reach::toString);
         assertTrue(reach.expected().orElseThrow().compareTo(LIMITS.age()) < 0);
         assertEquals("", retention(LIMITS.withOnlySizeNamed()).reach().warning());
     }

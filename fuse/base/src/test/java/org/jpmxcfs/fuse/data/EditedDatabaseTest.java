@@ -188,7 +188,7 @@ class EditedDatabaseTest {
             assertEquals(0, tree.guests().list().size());
             assertTrue(
                     node.repairs.stream()
-                            .anyMatch(r -> r.contains("100.conf") && r.contains("left out")),
+                            .anyMatch(r -> r.contains("100.conf") && r.contains("skipped")),
                     node.repairs.toString());
             assertEquals("totem {}", readAt(node, before, "corosync.conf"));
         }
@@ -266,7 +266,8 @@ class EditedDatabaseTest {
         // then
         try (StoredNode node = open()) {
             assertNull(node.materializer.tree().find("storage.cfg"));
-            assertTrue(node.repairs.toString().contains("more than a file may have: left out"));
+            assertTrue(
+                    node.repairs.toString().contains("more than the maximum file size: skipped"));
         }
         assertCalm();
     }
@@ -303,7 +304,7 @@ class EditedDatabaseTest {
             assertEquals(90, tree.version());
             assertEquals(2001, tree.find("").mtime());
             String notice = node.repairs.get(0);
-            assertTrue(notice.contains("It lacks 1 change of the journal"), notice);
+            assertTrue(notice.contains("It lacks 1 change recorded in the journal"), notice);
             assertEquals(List.of("newer.cfg"), superseded(node, killed));
         }
     }
@@ -447,7 +448,7 @@ class EditedDatabaseTest {
         }
         assertEquals(1, repairs.size());
         assertTrue(repairs.get(0).contains("member of a cluster"), repairs.get(0));
-        assertTrue(repairs.get(0).contains("kept as"), repairs.get(0));
+        assertTrue(repairs.get(0).contains("backed up as"), repairs.get(0));
     }
 
     @Test
@@ -477,7 +478,7 @@ class EditedDatabaseTest {
                 isInCluster ? "restore / --at=%d --into=FILE.db'" : "restore / --at=%d --exact'";
         assertTrue(notice.contains("'jpmxcfs " + undo.formatted(before)), notice);
         try (Stream<Path> files = Files.list(dir)) {
-            assertTrue(files.anyMatch(f -> notice.endsWith("kept as " + f + ".")), notice);
+            assertTrue(files.anyMatch(f -> notice.endsWith("backed up as " + f + ".")), notice);
         }
         List<PathChange> steps = history(node);
         PathChange last = steps.get(steps.size() - 1);

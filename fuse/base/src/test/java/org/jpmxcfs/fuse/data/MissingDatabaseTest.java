@@ -102,7 +102,7 @@ class MissingDatabaseTest {
         try (StartedNode node = start(conf("node1", "node2"))) {
             // then
             assertEquals(2, node.materializer().tree().nodeCount());
-            assertTrue(told.get(0).contains("end the journal at entry 2"), told.toString());
+            assertTrue(told.get(0).contains("truncate the journal after entry 2"), told.toString());
         }
     }
 
@@ -116,7 +116,7 @@ class MissingDatabaseTest {
         try (StartedNode node = start(conf("node1", "node2"))) {
             // then
             assertEquals(2, node.materializer().tree().nodeCount());
-            assertTrue(told.get(0).contains("The old one is kept as "), told.toString());
+            assertTrue(told.get(0).contains(" is backed up as "), told.toString());
         }
         try (Stream<Path> files = Files.list(dir)) {
             assertTrue(files.anyMatch(file -> file.toString().contains("/journal.2")));

@@ -148,6 +148,7 @@ class NodeStateTest {
         UserException refused =
                 assertThrows(UserException.class, () -> DataDirLock.take(new DataDirectory(dir)));
         assertTrue(
-                refused.getMessage().contains("use the version that wrote it"), refused::toString);
+                refused.getMessage().contains("use the jpmxcfs version that wrote this file"),
+                refused::toString);
     }
 }

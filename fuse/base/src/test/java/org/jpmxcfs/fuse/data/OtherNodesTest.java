@@ -58,8 +58,8 @@ class OtherNodesTest {
             assertEquals(List.of(), alone);
             assertEquals(
                     List.of(
-                            "nodes/node2 belongs to another node and is kept, 2 files",
-                            "nodes/node3 belongs to another node and is kept, 0 files"),
+                            "nodes/node2 belongs to another node and is kept (2 files)",
+                            "nodes/node3 belongs to another node and is kept (0 files)"),
                     clustered.stream().sorted().toList());
         }
     }

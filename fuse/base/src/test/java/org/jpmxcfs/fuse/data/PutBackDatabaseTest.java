@@ -256,7 +256,7 @@ class PutBackDatabaseTest {
             assertTrue(three.isNewcomer());
         }
         assertTrue(told.get(0).contains("copies the tree of another member"), told.toString());
-        assertTrue(told.get(0).contains("kept as " + database), told.toString());
+        assertTrue(told.get(0).contains("backed up as " + database), told.toString());
     }
 
     private MarkFile marks(int members) throws IOException {

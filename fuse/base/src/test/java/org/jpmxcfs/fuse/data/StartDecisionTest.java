@@ -91,7 +91,7 @@ class StartDecisionTest {
     @ParameterizedTest(name = "row {0}: {1} tree {2} host {3} {4}")
     @CsvSource({
         "20, USABLE, own/2/n1+n2, own/2/n1+n2, AUTO, DATABASE, MEMBER, cluster own",
-        "20, USABLE, own/2/n1+n2, b/2/n1+n3, NETTY, DATABASE, MEMBER, a dated copy",
+        "20, USABLE, own/2/n1+n2, b/2/n1+n3, NETTY, DATABASE, MEMBER, and backed up",
         "20, MISSING, own/2/n1+n2, withheld, AUTO, JOURNAL, MEMBER, cluster own",
         "20, CHANGED, own/2/n1+n2, -, AUTO, JOURNAL, MEMBER, cluster own",
         "20, DAMAGED, own/2/n1+n2, -, AUTO, JOURNAL, MEMBER, cluster own",

@@ -206,7 +206,7 @@ class TouchedDatabaseTest {
 
     /** The file that the line about it names. */
     private static Path kept(StoredNode node) {
-        return Path.of(told(node).replaceFirst(".* is kept as ([^;]+);.*", "$1"));
+        return Path.of(told(node).replaceFirst(".* is backed up as ([^;]+);.*", "$1"));
     }
 
     private void assertWhole(String path, String text) throws IOException {

@@ -44,7 +44,7 @@ final class ChecksumKeeper implements TreeListener, AutoCloseable {
                     "checksum",
                     RETRY_NANOS,
                     this::restartIfDue,
-                    (reason, failure) -> LOG.warn("{}; it is tried again", reason));
+                    (reason, failure) -> LOG.warn("{}; retrying", reason));
     private volatile long lostNanos; // when the checksum last became unknown, or the node started
     private long submittedNanos; // of the last restart; only for the thread of the task
 
@@ -110,7 +110,8 @@ final class ChecksumKeeper implements TreeListener, AutoCloseable {
                 sequencer.submit(ChecksumRestart.message(pid, nodeName), Processes.self());
         if (!outcome.isDone()) {
             throw new IOException(
-                    "the checksum of the tree was not restarted: " + outcome.refusal());
+                    "cannot reset the checksum with which the nodes compare their trees: "
+                            + outcome.refusal());
         }
     }
 

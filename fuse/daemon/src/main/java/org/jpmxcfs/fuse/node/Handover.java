@@ -68,7 +68,10 @@ final class Handover {
                 }
                 Instant since = Files.getLastModifiedTime(waiting).toInstant();
                 if (Duration.between(since, Instant.now()).compareTo(WAIT_MAX) >= 0) {
-                    giveUp("nobody has served it for " + WAIT_MAX.toMinutes() + " minutes");
+                    giveUp(
+                            "no daemon has served the mount for "
+                                    + WAIT_MAX.toMinutes()
+                                    + " minutes");
                 }
             } catch (IOException missing) {
                 giveUp(FailureText.of(missing));
@@ -97,7 +100,9 @@ final class Handover {
 
     /** Lets the clients of the mount get an error. */
     private void giveUp(String reason) {
-        LOG.warn("the mount of the last process ends, and with it what is open: {}", reason);
+        LOG.warn(
+                "cannot take over the mount of the previous daemon, so files that are open there become invalid: {}",
+                reason);
         ServiceNotice.discardKept();
         Libc.close(device.getAsInt());
         device = OptionalInt.empty();
@@ -115,7 +120,9 @@ final class Handover {
                 isKept = isKept || ServiceNotice.keep(mount.descriptor());
             }
         } catch (IOException e) {
-            LOG.warn("the mount ends if this process is killed: {}", FailureText.of(e));
+            LOG.warn(
+                    "cannot prepare the mount for a takeover, so it will not survive a crash of this daemon: {}",
+                    FailureText.of(e));
         }
     }
 
@@ -146,10 +153,13 @@ final class Handover {
                 return false;
             }
             Optional<String> obstacle = jobs.obstacle();
-            obstacle.ifPresent(reason -> LOG.info("the mount is not handed over: {}", reason));
+            obstacle.ifPresent(
+                    reason ->
+                            LOG.info(
+                                    "the mount is not handed over to the next daemon: {}", reason));
             return obstacle.isEmpty();
         } catch (IOException e) {
-            LOG.warn("the mount is not handed over: {}", FailureText.of(e));
+            LOG.warn("the mount is not handed over to the next daemon: {}", FailureText.of(e));
             return false;
         }
     }
@@ -165,9 +175,10 @@ final class Handover {
                 write(waiting, passed.get());
                 return isKept || ServiceNotice.keep(mount.descriptor());
             }
-            LOG.warn("the mount is not handed over: a request has no answer after 5 s");
+            LOG.warn(
+                    "the mount is not handed over to the next daemon: a file operation is still unanswered after 5 s");
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the mount is not handed over: {}", FailureText.of(e));
+            LOG.warn("the mount is not handed over to the next daemon: {}", FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -86,7 +86,9 @@ final class HistoryDemand {
                     || (tab.get().store().renewAnnouncement(clock.instant())
                             && !isNew(tab.get().packageList()));
         } catch (IOException e) {
-            LOG.debug("the announcement for the History tab is renewed later", e);
+            LOG.debug(
+                    "cannot tell the other nodes that this node serves the History tab; will retry",
+                    e);
             return true;
         }
     }

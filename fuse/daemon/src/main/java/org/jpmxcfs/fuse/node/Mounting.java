@@ -45,7 +45,7 @@ record Mounting(NodeConfig.Mount settings, KernelMounting kernel) {
     /** As {@link KernelMounting#takeOver}. */
     Mount takeOver(int device, byte[] passed) throws IOException {
         if (binding() != Binding.KERNEL) {
-            throw new IOException("libfuse cannot take a mount over");
+            throw new IOException("libfuse cannot take over the mount of the previous daemon");
         }
         return kernel.takeOver(device, passed);
     }

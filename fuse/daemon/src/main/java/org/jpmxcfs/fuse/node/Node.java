@@ -80,7 +80,7 @@ public final class Node extends NodePart implements Mounted {
                     .ifPresent(
                             former ->
                                     note(
-                                            "all guests are those of %s, and this node is %s; if this host was renamed, run 'jpmxcfs node rename %1$s %2$s'"
+                                            "all guests belong to node %s, but this node is %s; if this host was renamed, run 'jpmxcfs node rename %1$s %2$s'"
                                                     .formatted(
                                                             Names.toText(former),
                                                             config.nodeName())));

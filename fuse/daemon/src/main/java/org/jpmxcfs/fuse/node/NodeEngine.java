@@ -305,8 +305,8 @@ final class NodeEngine extends NodePart
         Outcome outcome = sequencer.submit(line, by);
         if (!outcome.isDone()) {
             throw new RefusedException(
-                    "the cluster log has not confirmed the line: "
-                            + readOnlyReason().orElse("the journal takes no entry"),
+                    "the line may not have been written to the cluster log: "
+                            + readOnlyReason().orElse("the journal does not accept new entries"),
                     "see 'jpmxcfs health'");
         }
     }
@@ -429,11 +429,11 @@ final class NodeEngine extends NodePart
     private static Optional<String> detachment(Mode mode, Optional<Path> hostConfig) {
         if (hostConfig.isEmpty()) {
             return Optional.of(
-                    "the tree belongs to a Corosync cluster, and only the machine's own daemon uses Corosync: mount a copy with --local, or take part in the cluster with --engine=corosync");
+                    "the tree belongs to a Corosync cluster, and only the daemon of the system's data directory uses Corosync: mount a copy with --local, or take part in the cluster with --engine=corosync");
         }
         return mode == Mode.DETACHED
                 ? Optional.of(
-                        "the tree belongs to another cluster than %s: delete the wrong one of config.db and that file, and start again"
+                        "the tree belongs to another cluster than %s: delete either config.db or that file, whichever belongs to the wrong cluster, and start again"
                                 .formatted(hostConfig.get()))
                 : Optional.empty();
     }
@@ -456,11 +456,11 @@ final class NodeEngine extends NodePart
     private void renewAuthority() {
         try {
             if (new ClusterAuthority(files()).renewIfDue()) {
-                LOG.info("the certificate of the cluster's authority is renewed");
+                LOG.info("renewed the CA certificate of the cluster");
             }
         } catch (IOException e) {
             LOG.warn(
-                    "the certificate of the cluster's authority is not renewed; the next start tries it again: {}",
+                    "cannot renew the CA certificate of the cluster; the next start will retry: {}",
                     e.getMessage());
         }
     }
@@ -481,7 +481,8 @@ final class NodeEngine extends NodePart
             conversion.carryOut(new SwitchoverFiles(files).decision().orElseThrow(), null);
         } catch (UserException | JacksonException e) {
             notices.accept(
-                    "the change of the engine waits, and so do all changes: " + e.getMessage());
+                    "the engine switch cannot finish, and all changes are blocked until it does: "
+                            + e.getMessage());
         }
         member = StoredMember.of(config.data(), config.nodeName());
         mode = modeOf(member);

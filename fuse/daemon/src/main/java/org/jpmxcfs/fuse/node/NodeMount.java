@@ -108,11 +108,11 @@ final class NodeMount implements AutoCloseable {
                     .ifPresent(
                             kept ->
                                     notices.accept(
-                                            "%s: what was written there while nothing was mounted is now in %s; look at it with 'jpmxcfs stray list'"
+                                            "%s: files written there while nothing was mounted were moved to %s; list them with 'jpmxcfs stray list'"
                                                     .formatted(point, kept)));
         } catch (IOException e) {
             notices.accept(
-                    "%s: what was written there while nothing was mounted is hidden by the mount, and the next start moves it away, as that failed now: %s"
+                    "%s: files written there while nothing was mounted could not be moved away, and are hidden by the mount; the next start will retry: %s"
                             .formatted(point, e.getMessage()));
         }
     }
@@ -178,7 +178,7 @@ final class NodeMount implements AutoCloseable {
         if (!isEnding && MountPoints.isMounted(settings.point())) {
             throw new UserException(
                     settings.point()
-                            + ": the kernel has ended the mount, because a request had no answer for 10 minutes, or somebody asked for it");
+                            + ": the kernel has aborted the mount, because a request had no answer for 10 minutes, or an administrator forced the abort");
         }
     }
 

@@ -207,7 +207,7 @@ final class NodeServices extends NodePart {
         } catch (MalformedException newer) {
             throw new RefusedException(
                     "the daemon cannot read the change: " + newer.getMessage(),
-                    "restart it if jpmxcfs was upgraded since its start");
+                    "restart the daemon if jpmxcfs was upgraded since its start");
         }
     }
 
@@ -330,7 +330,7 @@ final class NodeServices extends NodePart {
             health =
                     health.with(
                             Level.OK,
-                            "entries that the history shows only by lines: %d; please report the errors in the log"
+                            "journal entries that the history could not parse, and shows only as changed lines: %d; please report the errors in the log"
                                     .formatted(report.defectCount()));
         }
         return report.tabTrouble().isEmpty()
@@ -349,7 +349,8 @@ final class NodeServices extends NodePart {
 
     private void addLogLine(Request.AddLogLine request) throws IOException {
         if (request.priority() < 0 || request.priority() >= LogLine.PRIORITIES.size()) {
-            throw new RefusedException(request.priority() + " is no priority", "give 0 to 7");
+            throw new RefusedException(
+                    request.priority() + " is not a syslog priority", "give 0 to 7");
         }
         Author user = processes.of(ROOT, request.processId(), () -> "");
         engine.addLogLine(request.priority(), request.text(), user);
@@ -362,7 +363,7 @@ final class NodeServices extends NodePart {
             throw new RefusedException(
                     "the newest changes cannot be written to the database: "
                             + FailureText.of(failed),
-                    "'jpmxcfs db export' has them from the journal");
+                    "'jpmxcfs db export' can still export these changes from the journal");
         }
     }
 
@@ -370,7 +371,7 @@ final class NodeServices extends NodePart {
     private void mountReadOnly(Request.MountReadOnly request) throws IOException {
         Path point = Path.of(request.mountPoint());
         if (!point.isAbsolute()) {
-            throw new RefusedException(point + " is a relative path", "give an absolute one");
+            throw new RefusedException(point + " is a relative path", "give an absolute path");
         }
         NodeConfig.Mount settings =
                 new NodeConfig.Mount(

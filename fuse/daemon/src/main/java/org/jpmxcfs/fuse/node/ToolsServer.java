@@ -51,7 +51,9 @@ final class ToolsServer implements AutoCloseable {
         try {
             server = QbServer.start(config, service).orElse(null);
         } catch (IOException reason) {
-            LOG.warn("{}; this mount works without", reason.getMessage());
+            LOG.warn(
+                    "{}; this mount works, but Proxmox's tools cannot reach it by IPC",
+                    reason.getMessage());
         }
     }
 

@@ -259,7 +259,7 @@ class HealthReportTest {
 
     @Test
     void shouldSayWhyAMemberIsNotReached() throws Exception {
-        String why = "it refuses this node: the clocks differ by at least 3h";
+        String why = "the other node refuses this node: the clocks differ by at least 3h";
         add("{'members':[{'name':'node2','online':false,'linkTrouble':'" + why + "'}]}");
 
         assertEquals(

@@ -119,7 +119,7 @@ class EditedDatabaseIT {
         started.requireSuccess();
         String message = started.err();
         assertTrue(message.contains("1 changed, 1 added, 3 removed; recorded as entries"), message);
-        assertTrue(message.contains("(100.conf) is in no directory of the tree"), message);
+        assertTrue(message.contains("(100.conf) has no parent directory in the tree"), message);
         assertEquals("dir: edited", get("storage.cfg"));
         assertEquals("hi", get("new.cfg"));
         assertFalse(Files.exists(daemon.mount("corosync.conf.new")));
@@ -155,7 +155,7 @@ class EditedDatabaseIT {
 
         // then
         assertTrue(mended().contains("was replaced or overwritten"), mended());
-        Path kept = Path.of(mended().replaceAll(".* is kept as ([^;]+);.*", "$1"));
+        Path kept = Path.of(mended().replaceAll(".* is backed up as ([^;]+);.*", "$1"));
         assertEquals(-1, Files.mismatch(older, kept));
         startCalmlyAgain();
         assertEquals("x", get("later.cfg"));
@@ -230,7 +230,7 @@ class EditedDatabaseIT {
 
             // then
             String message = daemon.foregroundErr();
-            assertTrue(message.contains("the next start stores it"), message);
+            assertTrue(message.contains("the next start writes them to the database"), message);
             assertFalse(message.contains("\tat "), message);
         } finally {
             other.destroyForcibly().waitFor();

@@ -142,7 +142,7 @@ class HandoverIT {
                         + " until [ \"$(cat /etc/pve/kept 2>&1)\" = kept ]; do sleep 0.1; done");
         assertTrue(
                 system.sh("journalctl -u jpmxcfs -o cat -q")
-                        .contains("the kernel has ended the mount"));
+                        .contains("the kernel has aborted the mount"));
     }
 
     private void mountAnewWhenAnotherVersionHasServed() {
@@ -153,7 +153,8 @@ class HandoverIT {
         assertEquals("kept\n", system.sh("cat /etc/pve/kept"));
         assertTrue(
                 system.sh("journalctl -u jpmxcfs -o cat -q")
-                        .contains("what is known of it is damaged, or of another version"));
+                        .contains(
+                                "the saved state of the mount is damaged, or was written by another version of jpmxcfs"));
     }
 
     /** As in {@code systemctl restart pve-cluster pvestatd}. */
@@ -216,7 +217,10 @@ class HandoverIT {
         system.sh("systemctl mask --now jpmxcfs-guard; systemctl restart jpmxcfs");
 
         // then
-        assertTrue(log("jpmxcfs").contains("not handed over: jpmxcfs-guard.service is inactive"));
+        assertTrue(
+                log("jpmxcfs")
+                        .contains(
+                                "not handed over to the next daemon: jpmxcfs-guard.service is inactive"));
         system.sh("systemctl unmask jpmxcfs-guard; systemctl start jpmxcfs-guard");
         awaitServing();
     }

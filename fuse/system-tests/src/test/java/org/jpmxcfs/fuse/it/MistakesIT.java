@@ -61,7 +61,7 @@ class MistakesIT {
                         "name a place outside"),
                 mistake("db backup BESIDE/letter", "BESIDE/letter exists", "name another file"),
                 mistake("db export BESIDE/letter", "BESIDE/letter exists", "name another file"),
-                mistake("db check BESIDE/none", "BESIDE/none is no file", "backup"),
+                mistake("db check BESIDE/none", "BESIDE/none is not a file", "backup"),
                 mistake("db check BESIDE/letter", "BESIDE/letter", "not an SQLite database"),
                 mistake("replay --to=1 --into=MOUNT", "is inside the mount MOUNT", "outside"),
                 mistake("replay --to=1 --into=MOUNT/then", "is inside the mount MOUNT", "outside"),
@@ -137,7 +137,8 @@ class MistakesIT {
         CommandRun byName = InProcess.run("undo", "web", mount);
         CommandRun byId = InProcess.run("undo", "99999", mount);
 
-        assertOneLine(USED_WRONGLY, byName, "'web' is no change, guest or file", "jpmxcfs history");
+        assertOneLine(
+                USED_WRONGLY, byName, "'web' is not a change, guest or file", "jpmxcfs history");
         assertOneLine(FAILED, byId, "no change 99999", "jpmxcfs history");
     }
 

@@ -61,7 +61,7 @@ class UndoCommandIT {
                 undo(number, "--dry-run", "--json")
                         .requireSuccess()
                         .err()
-                        .contains("is taken for change"));
+                        .contains("is interpreted as change"));
         assertTrue(Files.exists(file));
         undo(number, "notes.txt", "--yes").requireSuccess();
         assertFalse(Files.exists(file));

@@ -252,14 +252,14 @@ public final class DbCommand extends CommandGroup {
         List<String> kept = new ArrayList<>();
         Optional<Path> database = Backups.importFrom(source, data.database(), acceptEdits, now);
         if (database.isPresent()) {
-            text.println("kept the old database as " + database.get());
+            text.println("backed up the old database as " + database.get());
             kept.add(database.get().toString());
         }
         // The history in the old journal does not belong to this state.
         for (Path old : List.of(data.journal(), data.base())) {
             Optional<Path> copy = DatedCopy.put(old, now);
             if (copy.isPresent()) {
-                text.println("kept " + old.getFileName() + " as " + copy.get());
+                text.println("backed up " + old.getFileName() + " as " + copy.get());
                 kept.add(copy.get().toString());
             }
         }
@@ -409,7 +409,7 @@ public final class DbCommand extends CommandGroup {
     private static Path existing(Path file) throws UserException {
         DataDirOption.requireAllowed(file);
         if (!Files.isRegularFile(file)) {
-            throw new UserException(file + " is no file; name a database, such as a backup");
+            throw new UserException(file + " is not a file; name a database, such as a backup");
         }
         return file.toAbsolutePath().normalize();
     }

@@ -121,7 +121,7 @@ public final class JournalCommand extends CommandGroup {
         long last = journal.lastIndex();
         if (first < journal.firstIndex() || first > last + 1) {
             throw new UserException(
-                    "entry %d is not in the journal: it holds %d to %d; give --from within that"
+                    "entry %d is not in the journal: it holds entries %d to %d; give --from within that range"
                             .formatted(first, journal.firstIndex(), last));
         }
         EntryText text = new EntryText(ZoneId.systemDefault());
@@ -252,12 +252,12 @@ public final class JournalCommand extends CommandGroup {
                 findings.add(ofArchive.get());
                 text.println("found: " + ofArchive.get());
                 text.println(
-                        "plan: end the archive before the damage; later changes that only it has become a gap");
+                        "plan: truncate the history archive before the damage; later changes that exist only in the archive will be missing from the history");
                 text.flush();
                 yes.askIfTyped("Repair the archive?");
                 kept.addAll(archive.repair(InstantSource.system()));
             }
-            kept.forEach(file -> text.println("kept a former file as " + file));
+            kept.forEach(file -> text.println("backed up an original file as " + file));
             if (done.openGap().isPresent()) {
                 throw new UserException(
                         "the history cannot be repaired (%s): %s"

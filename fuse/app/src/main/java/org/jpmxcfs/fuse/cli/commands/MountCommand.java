@@ -247,7 +247,7 @@ public final class MountCommand extends PrintingCommand {
         LiveMount running = LiveMount.at(served.get());
         if (point.equals(running.point())) {
             throw new UserException(
-                    point + ": commands reach the node by this path; name another directory");
+                    point + ": this is the main mount point of the node; name another directory");
         }
         MountPoints.clear(point, DaemonCommands::stopAt);
         MountPoints.requireEmpty(point);
@@ -292,7 +292,7 @@ public final class MountCommand extends PrintingCommand {
                     "mounted without the options of the installed service; to use them: jpmxcfs umount && systemctl start jpmxcfs");
         } else if (new Systemctl(Path.of("/")).isRunning()) {
             note(
-                    "this mount ends with the next boot; to mount at each one: jpmxcfs service install");
+                    "this mount is lost at the next reboot; to mount at every boot: jpmxcfs service install");
         }
     }
 

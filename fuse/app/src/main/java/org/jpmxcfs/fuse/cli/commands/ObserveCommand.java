@@ -85,7 +85,7 @@ public final class ObserveCommand extends PrintingCommand {
     protected void run() throws IOException {
         if (isInstalling && (services.isInForeground() || length != null)) {
             throw misuse(
-                    "--install is for a service in the background without an end: leave out "
+                    "--install sets up a permanent background service: leave out "
                             + (services.isInForeground() ? "--foreground" : "--for"));
         }
         if (isInstalling) {
@@ -122,7 +122,7 @@ public final class ObserveCommand extends PrintingCommand {
         out.println(
                 new Systemctl(root).isRunning()
                         ? "observing; see 'jpmxcfs status' and 'jpmxcfs history'"
-                        : "it starts with the system; systemd is not running now");
+                        : "the observer will start at boot; systemd is not running now");
     }
 
     private void uninstall() throws IOException {
@@ -138,7 +138,7 @@ public final class ObserveCommand extends PrintingCommand {
                                 .formatted(e.getMessage()));
             }
         }
-        out.println("stopped; the history stays in " + dataDir);
+        out.println("stopped; the history is kept in " + dataDir);
     }
 
     private void observe() throws UserException {

@@ -130,7 +130,7 @@ public final class RestoreCommand extends PrintingCommand {
             requireBeside("--json", "--at", "--into");
         }
         if (into != null && (undone != null || isExact || isDry)) {
-            throw misuse("beside --into only --at is possible");
+            throw misuse("--into cannot be combined with --undo, --exact or --dry-run");
         }
         TreePath given = TreePath.of(path);
         if (into != null) {
@@ -212,14 +212,14 @@ public final class RestoreCommand extends PrintingCommand {
         if (changes.isEmpty()) {
             throw new UserException(
                     Printable.path(treePath.name())
-                            + ": the history has no change of such a file or guest; 'jpmxcfs history NAME' also takes a user or storage, and names the gaps");
+                            + ": the history has no change of such a file or guest; 'jpmxcfs history NAME' also accepts a user or storage, and lists periods that were not recorded");
         }
         HistoryOutput output =
                 new HistoryOutput(out, false, ChangeWords::atLeastOne, RemovedVersions.none());
         changes.forEach(output::add);
         output.finish();
         out.println(
-                "Give --at=CHANGE for the version after a change; 'jpmxcfs undo CHANGE' takes one back.");
+                "Give --at=CHANGE for the version after a change; 'jpmxcfs undo CHANGE' reverts a single change.");
     }
 
     /** As every restore, it prints new findings and goes on: scripts rely on that. */
@@ -265,12 +265,12 @@ public final class RestoreCommand extends PrintingCommand {
         new PlanOutput(isDry ? people : err).preview(items, plan.notes(), findings);
         if (plan.actions().isEmpty()) {
             people.println(
-                    "%s: %s, nothing to do; 'jpmxcfs undo' takes back what a change did"
+                    "%s: %s, nothing to do; 'jpmxcfs undo' reverts a single change"
                             .formatted(
                                     Printable.path(planned.name()),
                                     plan.notes().isEmpty() && plan.kept().isEmpty()
                                             ? "is as it was then"
-                                            : "differs only in what a restore keeps"));
+                                            : "differs only in parts that a restore never changes"));
         } else if (!isDry && !items.isEmpty()) {
             yes.askIfTyped("Restore it?");
         }
@@ -292,7 +292,7 @@ public final class RestoreCommand extends PrintingCommand {
         long failed = steps.stream().filter(step -> step.trouble != null).count();
         if (failed > 0 && !isDry) {
             throw new UserException(
-                    "%d of %d could not be restored; the lines above say why"
+                    "%d of %d paths could not be restored; the lines above say why"
                             .formatted(failed, steps.size()));
         }
     }

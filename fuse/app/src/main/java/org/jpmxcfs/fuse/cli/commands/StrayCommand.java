@@ -89,12 +89,12 @@ public final class StrayCommand extends CommandGroup {
         }
         if (left > special) {
             throw new UserException(
-                    "%s left out: different in the tree; compare them, or take them with --overwrite"
+                    "%s skipped: the tree has different content at the same path; compare the versions, or replace those in the tree with --overwrite"
                             .formatted(Plural.of(left - special, "file")));
         }
         if (special > 0) {
             throw new UserException(
-                    "%s left out: the tree holds only plain files; 'jpmxcfs stray drop %s' deletes the copies"
+                    "%s skipped: the tree holds only plain files; 'jpmxcfs stray drop %s' deletes the copies"
                             .formatted(Plural.of(special, "file"), find.name));
         }
         json.text()
@@ -121,7 +121,7 @@ public final class StrayCommand extends CommandGroup {
             return there.isPresent() ? "replaced" : "put";
         } catch (IOException refused) {
             throw new UserException(
-                    "/" + file + ": not taken: " + FailureText.of(refused), refused);
+                    "/" + file + ": not copied into the tree: " + FailureText.of(refused), refused);
         }
     }
 
@@ -151,7 +151,7 @@ public final class StrayCommand extends CommandGroup {
                 return strayFiles().find(name);
             } catch (NoSuchFileException none) {
                 throw new UserException(
-                        name + ": no such find; 'jpmxcfs stray list' names those that there are",
+                        name + ": no such set of stray files; 'jpmxcfs stray list' shows all sets",
                         none);
             }
         }

@@ -234,14 +234,14 @@ public final class UndoCommand extends PrintingCommand {
         // A program has the number from 'history --json'.
         if (json.isWanted()) {
             err.println(
-                    "Note: %s is taken for change %s, and not for %s"
+                    "Note: %s is interpreted as change %s, not as %s"
                             .formatted(given, label, guest.get()));
             return false;
         }
         print(history, new Subject.OfGuest(guest.get()));
         throw new RefusedException(
                 "%s is the id of %s, and also the number of a change".formatted(given, guest.get()),
-                "give the ID of a change above, or 'jpmxcfs undo %s' for that number"
+                "give the ID of a change listed above, or run 'jpmxcfs undo %s' if you mean the change with that number"
                         .formatted(label));
     }
 
@@ -251,7 +251,7 @@ public final class UndoCommand extends PrintingCommand {
         if (newest.isEmpty()) {
             history.suggestLongerPaths(subject);
             throw misuse(
-                    "'%s' is no change, guest or file; 'jpmxcfs history' lists the changes"
+                    "'%s' is not a change, guest or file; 'jpmxcfs history' lists the changes"
                             .formatted(given));
         }
         String advice =
@@ -259,7 +259,7 @@ public final class UndoCommand extends PrintingCommand {
                         .formatted(newest.get().label());
         if (yes.isGiven() || json.isWanted()) {
             throw new RefusedException(
-                    "nothing was undone, as '%s' is no change".formatted(given), advice);
+                    "nothing was undone, as '%s' is not a change".formatted(given), advice);
         }
         out.println("Nothing was changed; " + advice + ".");
     }

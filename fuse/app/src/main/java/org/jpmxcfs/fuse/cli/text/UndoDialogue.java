@@ -85,7 +85,9 @@ public record UndoDialogue(
                             .toList());
             if (report.done() && !report.written().isEmpty()) {
                 people.println(
-                        report.skipped().isEmpty() ? "Done." : "Done, except for what stays.");
+                        report.skipped().isEmpty()
+                                ? "Done."
+                                : "Done, except for the skipped changes.");
             }
             report.remarks().forEach(remark -> people.println("Note: " + remark));
         }
@@ -97,7 +99,12 @@ public record UndoDialogue(
     }
 
     private static void printStaying(PrintWriter people, List<UndoReport.Listed> changes) {
-        changes.forEach(one -> people.println(heading(one) + ", stays: " + one.reason()));
+        changes.forEach(
+                one ->
+                        people.println(
+                                heading(one)
+                                        + ", is skipped and stays in effect: "
+                                        + one.reason()));
     }
 
     private RefusedException reported(RefusedException refused) {
@@ -121,14 +128,14 @@ public record UndoDialogue(
         out.println(
                 plan.changes().size() > 1
                         ? "These changes can be undone together:"
-                        : "It can be undone alone:");
+                        : "The change can be undone alone:");
         return plan;
     }
 
     /** All commands for a guest are for one node, so only their order on that node matters. */
     private static void printCommands(PrintWriter people, List<UndoReport.Command> commands) {
         for (String node : commands.stream().map(UndoReport.Command::node).distinct().toList()) {
-            people.println("To take back what stays, run on " + node + ":");
+            people.println("To revert the skipped changes, run on " + node + ":");
             commands.stream()
                     .filter(it -> it.node().equals(node))
                     .forEach(it -> people.println("  " + it.command()));
@@ -140,13 +147,13 @@ public record UndoDialogue(
             throw new UserException("not undone: " + report.trouble());
         } else if (report.trouble() != null) {
             throw new UserException(
-                    "stopped after %s, and the same command continues: %s"
+                    "stopped after %s (run the same command again to continue): %s"
                             .formatted(
                                     Plural.of(report.written().size(), "file"), report.trouble()));
         } else if (!report.skipped().isEmpty()) {
             throw new UserException(
                     Plural.of(report.skipped().size(), "change")
-                            + " cannot be undone; the lines above say why, and 'jpmxcfs undo ID --dry-run' examines one alone");
+                            + " cannot be undone; the lines above say why, and 'jpmxcfs undo ID --dry-run' examines a single change");
         } else if (!report.remaining().isEmpty()) {
             throw new UserException(
                     "the undo does not repair all that the change broke; correct the rest by hand, and run 'jpmxcfs check'");

@@ -28,7 +28,8 @@ record UndoEndpoint(ApiContext context) {
         UndoReport report = UndoReport.preview(plan);
         if (!body.path("dryRun").asBoolean(false)) {
             if (body.has("plan") && !body.get("plan").asText().equals(report.plan())) {
-                throw Problem.of(409, "the files have changed since the preview; look at it again");
+                throw Problem.of(
+                        409, "the files have changed since the preview; review the new preview");
             }
             LOG.info("{} undoes change {}", request.caller().name(), change.asLong());
             report = plan.carryOut(report, by, UndoPlan.numberedBy(context.status()));

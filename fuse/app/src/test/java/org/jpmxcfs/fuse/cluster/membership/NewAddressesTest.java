@@ -85,7 +85,7 @@ class NewAddressesTest {
                                     () -> change(Map.of("node2", taken), Duration.ofSeconds(2)))
                             .getMessage();
 
-            assertTrue(message.contains("node1 does not reach node2 at " + taken), message);
+            assertTrue(message.contains("node1 cannot reach node2 at " + taken), message);
         }
         assertEquals(List.of(FIRST, FIRST), addressesOf(nodes.get(0)));
         nodes.get(0).files.replace("after", new byte[] {7});

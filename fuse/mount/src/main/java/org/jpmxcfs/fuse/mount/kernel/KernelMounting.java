@@ -136,18 +136,19 @@ public record KernelMounting(
     KernelMount takeOver(int descriptor, byte[] passed, KernelVersion kernel) throws IOException {
         PassedMount last = PassedMount.of(passed);
         if (!last.own().isThere()) {
-            throw new IOException("it was unmounted meanwhile");
+            throw new IOException("the file system was unmounted meanwhile");
         }
         if (last.isMember() != changes.isShared()) {
             throw new IOException("the node has joined or left a cluster");
         }
         NameCaching names = NameCaching.of(kernel);
         if (names != last.names()) {
-            throw new IOException("the kernel caches names by other rules than this node needs");
+            throw new IOException(
+                    "the existing mount caches file names in a mode that this daemon cannot use");
         }
         Optional<Path> directory = notesDirectory(kernel);
         if (last.isKilled() && directory.isEmpty()) {
-            throw new IOException("its process was killed");
+            throw new IOException("the previous daemon was killed");
         }
         KillNotes notes = KillNotes.takeOver(directory);
         KernelMount mount = of(descriptor, last.own(), last.agreed(), names, notes);
@@ -178,7 +179,8 @@ public record KernelMounting(
         while (true) {
             int count = device.receive(context.in);
             if (count < 0) {
-                throw new UserException(mountPoint + ": unmounted before it was served");
+                throw new UserException(
+                        mountPoint + ": unmounted before the daemon had finished mounting it");
             }
             if (count == 0
                     || request.decode(count) != FuseRequest.Verdict.REQUEST

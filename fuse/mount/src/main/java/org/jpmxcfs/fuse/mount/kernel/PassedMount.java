@@ -95,7 +95,9 @@ record PassedMount(
             return JSON.readValue(bytes, PassedMount.class);
         } catch (JacksonException other) {
             // Its message may quote bytes that systemd's journal does not show.
-            throw new IOException("what is known of it is damaged, or of another version", other);
+            throw new IOException(
+                    "the saved state of the mount is damaged, or was written by another version of jpmxcfs",
+                    other);
         }
     }
 }

@@ -130,7 +130,7 @@ class ClusterGrowthIT {
         requireLine(
                 "token is for node node2, but this node is named node3",
                 cluster.join(3, usedToken));
-        requireLine("it has no open invitation", cluster.joinAs("node2", 3, usedToken));
+        requireLine("the node has no open invitation", cluster.joinAs("node2", 3, usedToken));
         requireLine("the token is incomplete", cluster.join(3, half));
         requireLine("has a node node2 already", first.command("invite", "node2"));
         String brief = cluster.invite(3, "--valid=1s");
@@ -230,7 +230,7 @@ class ClusterGrowthIT {
                 () ->
                         removed.daemon()
                                 .foregroundErr()
-                                .contains("is no member in corosync.conf; one that was removed"));
+                                .contains("is not a member in corosync.conf; a removed node"));
         requireOutside();
         patiently(() -> Files.writeString(leader.path("without-it"), "x"));
         cluster.awaitEqual(others);

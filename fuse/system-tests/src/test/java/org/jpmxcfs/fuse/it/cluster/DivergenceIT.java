@@ -147,7 +147,7 @@ class DivergenceIT {
         // then
         Until.holds(
                 "it says why",
-                () -> odd.daemon().foregroundErr().contains("has given up its tree"));
+                () -> odd.daemon().foregroundErr().contains("must replace its tree"));
         cluster.awaitQuorate();
         cluster.awaitEqual();
         assertTrue(Files.exists(odd.path("meanwhile")));

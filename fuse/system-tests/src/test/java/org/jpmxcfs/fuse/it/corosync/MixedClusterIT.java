@@ -126,7 +126,9 @@ class MixedClusterIT {
     /** A verification repairs what it finds, so the logs must show that it has found nothing. */
     private static void requireEqualAfterRejoin(
             MixedCluster cluster, CorosyncNode own, String change) throws IOException {
-        Until.holds("a rejoin", () -> own.daemon().foregroundErr().contains("effect of " + change));
+        Until.holds(
+                "a rejoin",
+                () -> own.daemon().foregroundErr().contains("synchronised again: " + change));
         cluster.awaitWhole();
         cluster.requireVerified();
         String log = own.daemon().foregroundErr();

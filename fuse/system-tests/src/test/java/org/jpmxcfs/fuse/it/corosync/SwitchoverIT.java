@@ -338,7 +338,7 @@ class SwitchoverIT {
         }
         Until.holds(
                 "it says why",
-                () -> node.status().order().cluster().trouble().contains("from before"));
+                () -> node.status().order().cluster().trouble().contains("predates the switch"));
 
         // then
         assertFalse(node.status().quorate());

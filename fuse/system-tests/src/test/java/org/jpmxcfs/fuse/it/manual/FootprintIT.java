@@ -81,7 +81,7 @@ class FootprintIT {
         type("await mkdir /mnt/trial/nodes");
         String refusal = type("! jpmxcfs cluster switch-engine corosync /mnt/trial");
 
-        assertTrue(refusal.contains("not the machine's own"), refusal);
+        assertTrue(refusal.contains("does not run on the system's data directory"), refusal);
         assertEquals(List.of(), unexplained(stop().stream(), "any daemon"));
     }
 

@@ -30,7 +30,7 @@ async function carryOut(wanted, plan, close) {
     const failed = actions.filter(action => action.trouble);
     if (failed.length) {
       const made = counted(actions.length - failed.length, 'change');
-      tell(`Not brought back: ${failed.map(({ path, trouble }) => `${path}: ${trouble}`).join('; ')} (${made} made).`, 'bad');
+      tell(`Not restored: ${failed.map(({ path, trouble }) => `${path}: ${trouble}`).join('; ')} (${made} made).`, 'bad');
     } else {
       tell([`Brought back: ${counted(actions.length, 'change')} made`, ...remarks].join('; ') + '.');
     }
