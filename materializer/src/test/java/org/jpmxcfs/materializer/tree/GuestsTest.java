@@ -250,7 +250,7 @@ class GuestsTest {
         assertEquals(Refusal.EXISTS, d.write(N1 + "100.conf", "x"));
         assertEquals(
                 List.of(
-                        "guest 100 has two configurations: nodes/n2/qemu-server/100.conf counts,"
+                        "guest 100 has two configurations: nodes/n2/qemu-server/100.conf is used, and"
                                 + " nodes/n1/qemu-server/100.conf cannot be changed until one of"
                                 + " them is deleted"),
                 loader.warnings());

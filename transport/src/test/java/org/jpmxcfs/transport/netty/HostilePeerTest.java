@@ -75,7 +75,7 @@ class HostilePeerTest {
 
             stranger.awaitEnd();
 
-            log.await("it has no certificate, and sent a Carried");
+            log.await("it has no certificate, and sent an unexpected message of type Carried");
         }
     }
 
@@ -86,7 +86,7 @@ class HostilePeerTest {
 
             stranger.awaitEnd();
 
-            log.await("it has no certificate, and sent a Hello");
+            log.await("it has no certificate, and sent an unexpected message of type Hello");
         }
     }
 
@@ -131,7 +131,7 @@ class HostilePeerTest {
         try (RawLink link = RawTls.dial(one.port(), other)) {
             link.hello(other);
 
-            assertRefused("cluster another is not " + cluster.id, link);
+            assertRefused("belongs to cluster another, not to cluster " + cluster.id, link);
             log.await("refused node2 at 127.1.");
         }
     }
@@ -163,7 +163,7 @@ class HostilePeerTest {
         try (RawLink link = RawTls.dial(one.port(), taker)) {
             link.hello(taker);
 
-            assertRefused("node id 2 is node2, not to node7", link);
+            assertRefused("node id 2 belongs to node2, not to node7", link);
         }
     }
 
@@ -173,7 +173,7 @@ class HostilePeerTest {
         try (RawLink link = RawTls.dial(one.port(), self)) {
             link.hello(self);
 
-            assertRefused("node id 1 or name node1", link);
+            assertRefused("claim node id 1 or name node1", link);
         }
     }
 

@@ -359,7 +359,7 @@ public record HistoryTab(
         // A finding may name guests and storages that the user may not see.
         if (!plan.findings().isEmpty()) {
             throw new RefusedException(
-                    "change %s cannot be undone: it would add a finding".formatted(label),
+                    "change %s cannot be undone: the undo would cause a problem".formatted(label),
                     "'%s' in a root shell names it".formatted(command));
         }
         for (Action action : plan.files().actions()) {

@@ -238,7 +238,8 @@ class DamagedDirectoryTest {
         }
 
         // then
-        assertContains(startWith("it"), "rebuilt from the journal", "The old file is backed up");
+        assertContains(
+                startWith("it"), "rebuilt from the journal", "The old database is backed up");
     }
 
     private void runAndWrite(String path, String text) throws IOException {

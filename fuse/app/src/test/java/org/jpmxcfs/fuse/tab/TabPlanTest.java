@@ -111,14 +111,14 @@ class TabPlanTest {
             textBlock =
                     """
                     user.cfg; acl:1:/pool/p:bob@pve:PVEAdmin:; pool:p::::~acl:1:/pool/p:bob@pve:PVEAdmin:; also remove the permissions
-                    user.cfg; user:eve@pve:1:0::::::; ''; an object of the kind user is created
-                    user.cfg; pool:1st::::; ''; no pool whose id does not begin with a letter
-                    jobs.cfg; vzdump: 1st; ''; no job whose id does not begin with a letter
+                    user.cfg; user:eve@pve:1:0::::::; ''; this user cannot be created safely
+                    user.cfg; pool:1st::::; ''; cannot create a pool whose id does not begin with a letter
+                    jobs.cfg; vzdump: 1st; ''; cannot create a job whose id does not begin with a letter
                     jobs.cfg; vzdump: j~ protected 1; vzdump: j; protected only together with storage
                     storage.cfg; dir: aa~ path /a; dir: aa~ path /b; path cannot be reverted safely
                     storage.cfg; # mine~dir: aa; # mine~dir: aa~ disable; storage.cfg has or would get a comment
                     datacenter.cfg; http_proxy: http://a:SECRET@b; keyboard: de; a secret
-                    datacenter.cfg; new-option: SECRET; keyboard: de; you may not see
+                    datacenter.cfg; new-option: SECRET; keyboard: de; no permission to see
                     firewall/100.fw; [RULES]~IN DROP~OUT DROP; [RULES]~IN ACCEPT~OUT ACCEPT; several edits of a firewall
                     firewall/100.fw; [OPTIONS]~enable: 1; [OPTIONS]~enable: 0~[RULES]~IN DROP; several edits of a firewall
                     firewall/100.fw; [RULES]~IN DROP -source dc/gone; [RULES]~IN DROP -source dc/gone~OUT DROP; would ignore or misread

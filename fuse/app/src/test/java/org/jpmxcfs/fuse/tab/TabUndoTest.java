@@ -114,7 +114,7 @@ class TabUndoTest {
                         .getMessage();
 
         assertTrue(
-                refusal.contains("the undo would cause a finding") && !refusal.contains("777"),
+                refusal.contains("the undo would cause a problem") && !refusal.contains("777"),
                 refusal);
     }
 
@@ -238,7 +238,7 @@ class TabUndoTest {
 
         String refusal = refusal(OWNER, 100, change);
 
-        assertTrue(refusal.contains("vmgenid stays"), refusal);
+        assertTrue(refusal.contains("vmgenid is not reverted"), refusal);
     }
 
     private String refusal(TabUser user, long guest, long number) {

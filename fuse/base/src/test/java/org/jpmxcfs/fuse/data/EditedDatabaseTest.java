@@ -304,7 +304,7 @@ class EditedDatabaseTest {
             assertEquals(90, tree.version());
             assertEquals(2001, tree.find("").mtime());
             String notice = node.repairs.get(0);
-            assertTrue(notice.contains("It lacks 1 change recorded in the journal"), notice);
+            assertTrue(notice.contains("database lacks 1 change recorded in the journal"), notice);
             assertEquals(List.of("newer.cfg"), superseded(node, killed));
         }
     }

@@ -264,7 +264,7 @@ class CorosyncConfTest {
                 () ->
                         conf.withNode(new Member(2, "node2", "10.0.0.2", 5410, true))
                                 .withName("node2", "node1"));
-        assertRefused("up to 15 letters", () -> CorosyncConf.fresh("a".repeat(16), NODE1));
+        assertRefused("at most 15 letters", () -> CorosyncConf.fresh("a".repeat(16), NODE1));
     }
 
     @Test

@@ -394,10 +394,9 @@ class EnrolmentTest {
                         "node2", token.address(), token.port(), new byte[32], token.secret(), null);
 
         // when / then
-        assertRefused("cannot read the join request", () -> join(otherCluster));
+        assertRefused("cannot read the answer", () -> join(otherCluster));
         assertRefused(
-                "cannot read the join request",
-                () -> new ClusterJoin(token, 5410).identity(new byte[9]));
+                "cannot read the answer", () -> new ClusterJoin(token, 5410).identity(new byte[9]));
     }
 
     @Test

@@ -130,7 +130,7 @@ class ChosenSettingsTest {
                     """
                     cores: 2|onboot: 1; cores: 4; core; choose among cores, onboot
                     cores: 2; cores: 4|lock: backup; lock; is not a setting that the change modified
-                    cores: 2|scsi1: DISK; cores: 4|virtio1: DISK; scsi1; also changed virtio1
+                    cores: 2|scsi1: DISK; cores: 4|virtio1: DISK; scsi1; also modified virtio1
                     cores: 2|scsi1: DISK,size=1G; cores: 4|scsi1: DISK,size=2G; scsi1; cannot shrink
                     cores: 2|unused0: DISK; cores: 4; unused0; was destroyed
                     cores: 2|vcpus: 2; cores: 4|vcpus: 4; cores; vcpus

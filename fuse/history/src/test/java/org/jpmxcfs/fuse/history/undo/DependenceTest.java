@@ -61,7 +61,7 @@ class DependenceTest {
         long removed = save(FIREWALL, "[RULES]");
         long created = save(FIREWALL, later + "~[RULES]");
 
-        assertContains("is now a different object now", bench.refusal(deleted));
+        assertContains("is now a different object", bench.refusal(deleted));
         assertFalse(bench.plan(true, undo -> undo.of(deleted)).findings().isEmpty());
         cascade(deleted, created, removed);
 
@@ -187,7 +187,7 @@ class DependenceTest {
         long detached = save(GUEST, "cores: 1~" + DISK.replace("scsi0", "unused0"));
         long attached = save(GUEST, "cores: 1~" + other);
         save(GUEST, "cores: 2~" + other);
-        assertContains("elsewhere, by anna@pve", bench.refusal(detached));
+        assertContains("in another slot, by anna@pve", bench.refusal(detached));
         assertContains("in change " + bench.label(attached), bench.refusal(detached));
         long boots = save(GUEST, "boot: order=virtio0~cores: 2~" + other);
         save(GUEST, "boot: order=virtio0~cores: 2~" + other + "~~[PENDING]~delete: cores");
@@ -342,7 +342,7 @@ class DependenceTest {
         save(GUEST, "cores: 2~net0: e1000,bridge=lan");
 
         assertContains(
-                "'jpmxcfs undo %s --cascade' undoes it with %s, %s"
+                "'jpmxcfs undo %s --cascade' undoes this change together with %s, %s"
                         .formatted(bench.label(zone), bench.label(card), bench.label(vnet)),
                 bench.refusal(zone));
         cascade(zone, card, vnet);
@@ -377,7 +377,7 @@ class DependenceTest {
 
         // The detached disk stays on the storage.
         assertContains(
-                "with " + bench.label(added) + ": the undo would cause a finding",
+                "with " + bench.label(added) + ": the undo would cause a problem",
                 refused.reason());
         assertEquals(List.of(added, created), numbers(forced.changes()));
         assertContains("names storage nas", forced.findings().toString());
@@ -434,7 +434,7 @@ class DependenceTest {
         save("nodes/a/qemu-server/104.conf", "cores: 1");
         save("nodes/a/qemu-server/105.conf", "net0: virtio=BC:24:11:00:00:01");
 
-        assertContains("the undo would cause a finding", bench.refusal(fixed));
+        assertContains("the undo would cause a problem", bench.refusal(fixed));
     }
 
     @ParameterizedTest(name = "{3}")

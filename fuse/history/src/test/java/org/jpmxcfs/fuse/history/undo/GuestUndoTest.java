@@ -406,7 +406,9 @@ class GuestUndoTest {
         UndoPlan plan = bench.plan(undo -> undo.of(destroyed));
 
         assertEquals("cores: 2\n", contentOf(plan.files()));
-        assertEquals(List.of("vm 103 is not restored, because vm 104 has"), plan.notes());
+        assertEquals(
+                List.of("the earlier uid of vm 103 is not restored, because vm 104 has that uid"),
+                plan.notes());
         assertEquals("cores: 2\n", contentOf(bench.restoration("", before, false)));
         assertEquals(config, contentOf(bench.restoration("", before, true)));
     }

@@ -36,7 +36,7 @@ class GuestReversalTest {
                 "a passed-through disk; cores: 1|; cores: 1|scsi0: /dev/sdb|; cores: 1|; ''",
                 "a cloud-init drive; cores: 1|ide2: nas:vm-103-cloudinit|; cores: 1|; cores: 1|ide2: nas:vm-103-cloudinit|; ''",
                 "enrolled certificates; efidisk0: $A|; efidisk0: $A,ms-cert=2023|; efidisk0: $A,ms-cert=2023|; keeps its current ms-cert",
-                "a generation id; cores: 1|vmgenid: 1-a|; cores: 2|vmgenid: 2-b|; cores: 1|vmgenid: 2-b|; vmgenid stays",
+                "a generation id; cores: 1|vmgenid: 1-a|; cores: 2|vmgenid: 2-b|; cores: 1|vmgenid: 2-b|; vmgenid is not reverted",
                 "a template that was unmarked; cores: 1|template: 1|; cores: 1|; cores: 1|template: 1|; ''",
                 "an applied value; memory: 512||[PENDING]|memory: 64|; memory: 64|; memory: 512|; ''",
                 "a value over a pending one; name: a||[PENDING]|cores: 1|; cores: 3|name: a|; cores: 1|name: a|; ''",
