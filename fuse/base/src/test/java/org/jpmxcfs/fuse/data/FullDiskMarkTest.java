@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member must store its mark before it can free a full disk. */
+@NeedsRoot
 class FullDiskMarkTest {
     @TempDir Path directory;
 
