@@ -87,7 +87,7 @@ class Judge:
             return Verdict.STUCK, ["it gave up all changes for one"]
         if attempt.has_failed and self.history[attempt.step].kind in OF_DATA:
             return Verdict.DATA, []
-        if attempt.has_failed and attempt.way == SELECTION and "because of a secret" in attempt.output:
+        if attempt.has_failed and attempt.way == SELECTION and "must be undone separately" in attempt.output:
             return Verdict.DATA, []
         harm = self.harm(attempt)
         if harm:

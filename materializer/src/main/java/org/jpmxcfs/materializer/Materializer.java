@@ -439,7 +439,7 @@ public final class Materializer implements AutoCloseable {
             flushListener.accept(nanoClock.getAsLong() - startNanos);
         } catch (RuntimeException e) {
             LOG.warn(
-                    "the database was written, but an internal follow-up step failed: {}",
+                    "the database was written, but notifying the rest of the daemon of that write failed: {}",
                     e.toString(),
                     e);
         }
@@ -464,7 +464,7 @@ public final class Materializer implements AutoCloseable {
         synchronized (lock) {
             if (lastError != null && broken == null) {
                 LOG.info(
-                        "the database is writable again, and stored up to entry {}",
+                        "the database is writable again, and is up to date as of journal entry {}",
                         flushedIndex());
                 lastError = null;
             }

@@ -579,7 +579,7 @@ public final class ChronicleJournal implements Journal {
                             .formatted(
                                     config.directory(),
                                     obstacle.isEmpty()
-                                            ? "that is still in progress; try again"
+                                            ? "the files are still being restored; try again"
                                             : obstacle));
         }
     }

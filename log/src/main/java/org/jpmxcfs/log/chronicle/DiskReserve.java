@@ -85,7 +85,8 @@ final class DiskReserve {
         try {
             return Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.debug("{} cannot be deleted", file, e);
+            LOG.debug(
+                    "cannot delete {} to release the disk space reserved for the journal", file, e);
             return false;
         }
     }

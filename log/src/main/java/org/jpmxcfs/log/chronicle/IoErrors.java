@@ -28,7 +28,7 @@ final class IoErrors {
     static JournalException full(Path directory, IOException e) {
         return new JournalException(
                 Reason.FULL,
-                "no space left for the journal in " + directory + "; free some on that disk",
+                "no space left for the journal in " + directory + "; free some space on that disk",
                 e);
     }
 }

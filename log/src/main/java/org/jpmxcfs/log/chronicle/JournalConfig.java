@@ -30,7 +30,8 @@ public record JournalConfig(
         if (bootId.length() > RecordCodec.BOOT_ID_BYTES_MAX
                 || bootId.chars().anyMatch(c -> c <= ' ' || c >= 0x7f)) {
             throw new IllegalArgumentException(
-                    "boot id is not up to 64 printable ASCII characters: " + bootId);
+                    "the kernel's boot id must consist of at most 64 printable ASCII characters: "
+                            + bootId);
         }
     }
 

@@ -164,7 +164,7 @@ final class JournalDirectory {
         if (names == null) {
             try {
                 Files.newDirectoryStream(directory).close(); // unlike list(), it gives the reason
-                throw new IOException("it could not be read");
+                throw new IOException("the journal directory could not be read");
             } catch (IOException e) {
                 throw IoErrors.failed("cannot list " + directory, e);
             }
@@ -230,7 +230,7 @@ final class JournalDirectory {
             }
         } catch (IOException e) {
             throw IoErrors.notWritten(
-                    "cannot make the journal directory " + directory, directory, e);
+                    "cannot create the journal directory " + directory, directory, e);
         }
     }
 
@@ -238,7 +238,8 @@ final class JournalDirectory {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw new JournalException(
                     Reason.FOREIGN,
-                    directory + " is a file where the directory of the journal must be; move it");
+                    directory
+                            + " is a file, but the journal needs a directory at this path; move the file away");
         }
     }
 

@@ -200,7 +200,10 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
         boolean isKnown = near != null && segments.holds(fromIndex, near);
         if (!isKnown && fromIndex < firstIndex()) {
             throw new IllegalArgumentException(
-                    "no entry " + fromIndex + "; the journal begins at " + firstIndex());
+                    "the journal has no entry "
+                            + fromIndex
+                            + "; its first entry is "
+                            + firstIndex());
         }
         return new SegmentReader(tail, fromIndex, near);
     }

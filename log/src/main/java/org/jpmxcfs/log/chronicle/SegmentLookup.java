@@ -49,7 +49,10 @@ final class SegmentLookup implements EntryLookup {
                 }
             }
         } catch (IOException | MalformedException e) {
-            LOG.debug("entry {} was not found at its recorded position in the journal", index, e);
+            LOG.debug(
+                    "entry {} was not found at its recorded position in the journal; searching the segment instead",
+                    index,
+                    e);
         }
         return entries.entry(index, position); // a reader finds it, or describes the damage
     }

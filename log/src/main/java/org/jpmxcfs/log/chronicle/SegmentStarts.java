@@ -50,7 +50,10 @@ final class SegmentStarts {
                 starts.read(ByteBuffer.wrap(Files.readAllBytes(file)));
             }
         } catch (IOException | BufferUnderflowException e) {
-            LOG.debug("{} cannot be read", FILE, e); // segments that are missing here are opened
+            LOG.debug(
+                    "cannot read the journal's cache file {}; reading the segments instead",
+                    FILE,
+                    e); // segments that are missing here are opened
         }
         return starts;
     }
@@ -123,7 +126,10 @@ final class SegmentStarts {
         try {
             DurableFiles.replace(directory.resolve(FILE), bytes, FileTree.OWNER_FILE);
         } catch (IOException e) {
-            LOG.debug("{} cannot be written", FILE, e);
+            LOG.debug(
+                    "cannot write the journal's cache file {}; the next start may take longer",
+                    FILE,
+                    e);
         }
     }
 }

@@ -99,7 +99,7 @@ final class SegmentWriter {
         synchronized (this) {
             if (failure == null) {
                 failure =
-                        "the journal %s failed while %s: %s; nothing more is accepted, check the disk and restart"
+                        "the journal %s failed while %s: %s; no further changes are accepted: check the disk and restart"
                                 .formatted(directory, doing, reason);
                 LOG.error(failure, cause);
             }
@@ -135,7 +135,7 @@ final class SegmentWriter {
                     throw e;
                 }
                 LOG.warn(
-                        "{}: the disk is full; the space reserved for changes is released",
+                        "{}: the disk is full; the journal is now using its reserved space; free some disk space",
                         directory);
                 // All at once, before another program takes it.
                 append(length, DiskReserve.BYTES - RESERVE_LOSS_BYTES);

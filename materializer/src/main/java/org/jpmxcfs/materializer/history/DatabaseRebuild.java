@@ -132,7 +132,7 @@ public final class DatabaseRebuild {
         long end = index < 0 ? Math.max(start, entries.lastIndex()) : index;
         if (start > end || entries.firstIndex() > start + 1) {
             throw mismatch(
-                    "the tree as of entry %s cannot be rebuilt from the tree as of entry %s and a journal that begins at entry %s"
+                    "the tree as of entry %s cannot be rebuilt: the base database (at entry %s) is either newer than that, or too old for the journal, which begins at entry %s"
                             .formatted(end, start, entries.firstIndex()));
         }
         TreeLoader loader = new TreeLoader();

@@ -31,12 +31,13 @@ final class ContentReader implements ContentSource, AutoCloseable {
     public byte[] read(long inode) {
         if (!isLocked()) {
             throw failure(
-                    ": no read was finished in %d s; check the disk"
+                    ": reading this database timed out after %d s; check the disk"
                             .formatted(waitMax.toSeconds()));
         }
         try {
             if (isClosed) {
-                throw failure(" is closed; mount again");
+                throw failure(
+                        " cannot be read, because the daemon has closed this database; mount again");
             }
             if (open == null) {
                 open = connect();

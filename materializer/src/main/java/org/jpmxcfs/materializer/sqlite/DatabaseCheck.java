@@ -117,7 +117,9 @@ public final class DatabaseCheck {
 
     private void checkTypes(Connection connection) throws SQLException {
         for (String inode : Schema.strings(connection, SELECT_WRONG_TYPES)) {
-            findings.add(Finding.damage("inode " + inode + " has a value of a wrong type"));
+            findings.add(
+                    Finding.damage(
+                            "inode " + inode + " has a database column with the wrong data type"));
         }
     }
 

@@ -104,11 +104,11 @@ record DatabaseOpening(Path file) {
         if (format > Schema.FORMAT) {
             throw new StoreException(
                     Reason.NEWER,
-                    "%s was written by a newer version of jpmxcfs (format %d, this one knows %d); install that version"
+                    "%s was written by a newer version of jpmxcfs (format %d, but this version supports up to %d); install that version"
                             .formatted(file, format, Schema.FORMAT));
         }
         if (format < 1) {
-            throw StoreException.damaged(file, "the table jpmxcfs_state has no row", null);
+            throw StoreException.damaged(file, "the table jpmxcfs_state is empty", null);
         }
         if (isChanged(connection)) {
             throw new StoreException(

@@ -74,7 +74,7 @@ public record DatabasePosition(
                 ResultSet rows = statement.executeQuery(SELECT)) {
             if (!rows.next()) {
                 throw new SQLException(
-                        "the table jpmxcfs_state has no row",
+                        "the table jpmxcfs_state is empty",
                         null,
                         SQLiteErrorCode.SQLITE_CORRUPT.code);
             }

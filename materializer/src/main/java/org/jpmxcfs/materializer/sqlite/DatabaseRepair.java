@@ -93,7 +93,7 @@ public final class DatabaseRepair {
                     default -> "was changed by another program";
                 };
         report(
-                "the database %s while this node runs; it was rewritten with the tree that this node serves%s"
+                "the database %s while this node was running; it was rewritten with the tree that this node serves%s"
                         .formatted(
                                 what,
                                 kept.map(

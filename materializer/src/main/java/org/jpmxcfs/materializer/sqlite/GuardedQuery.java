@@ -79,7 +79,8 @@ public final class GuardedQuery {
             org.sqlite.Function.create(
                     connection, name, function, arity, org.sqlite.Function.FLAG_DETERMINISTIC);
         } catch (SQLException e) {
-            throw new IOException("cannot define the function " + name, e);
+            throw new IOException(
+                    "cannot run the query: SQLite failed to register the SQL function " + name, e);
         }
     }
 
@@ -166,7 +167,7 @@ public final class GuardedQuery {
         return switch (SQLiteErrorCode.getErrorCode(failure.getErrorCode())) {
             case SQLITE_INTERRUPT -> watchdog.violation().orElseThrow();
             case SQLITE_TOOBIG ->
-                    "a row of the result has more than %d MiB; narrow the query"
+                    "a row of the result is larger than %d MiB; narrow the query"
                             .formatted(ROW_MIB_MAX);
             default ->
                     // The driver puts SQLite's own words in brackets behind a general text.

@@ -41,7 +41,7 @@ public final class LiveDatabase {
             DatabaseFiles.delete(unfinished);
         }
         if (!logOf(database).equals(Optional.of(DatabaseFiles.beside(database, "-wal")))) {
-            throw new IOException(database + " changes too fast to be copied");
+            throw new IOException(database + " kept changing while it was being copied; try again");
         }
         // pmxcfs is at work then, and a reader only keeps its log from being overwritten.
         try (DatabaseReader live = DatabaseReader.openEdited(database)) {

@@ -74,10 +74,14 @@ final class QueryWatchdog implements AutoCloseable {
             try {
                 grownMib = residentMib() - residentMibAtStart;
             } catch (IOException e) {
-                report("the memory of the query cannot be measured: " + e.getMessage());
+                report(
+                        "the SQL query was cancelled, because jpmxcfs cannot monitor its memory usage: "
+                                + e.getMessage());
             }
             if (grownMib > MEMORY_MIB_MAX) {
-                report("the query needs more than %d MiB; narrow it".formatted(MEMORY_MIB_MAX));
+                report(
+                        "the query needs more than %d MiB of memory; narrow it"
+                                .formatted(MEMORY_MIB_MAX));
             }
             if (used.compareTo(limit) > 0) {
                 report(
@@ -113,7 +117,9 @@ final class QueryWatchdog implements AutoCloseable {
     private static long residentMib() throws IOException {
         Matcher resident = RESIDENT.matcher(Names.ofBytes(Files.readAllBytes(PROCESS_STATUS)));
         if (!resident.find()) {
-            throw new IOException(PROCESS_STATUS + " has no line RssAnon");
+            throw new IOException(
+                    PROCESS_STATUS
+                            + " does not report the memory usage of the process (no RssAnon line)");
         }
         return Long.parseLong(resident.group(1)) >> 10;
     }

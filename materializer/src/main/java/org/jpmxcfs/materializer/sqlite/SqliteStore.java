@@ -417,7 +417,10 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         try {
             touch = writeDetector.look(writer);
         } catch (SQLException e) {
-            LOG.debug("{}: changes by other programs cannot be detected", file, e);
+            LOG.debug(
+                    "{}: cannot check whether another program has changed this database; assuming that it was changed",
+                    file,
+                    e);
             touch = Touch.CHANGED;
         }
         if (touch != Touch.NONE) {
@@ -450,7 +453,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             repairIfTouched();
             return true;
         } catch (StoreException e) {
-            LOG.debug("{}: cannot be rewritten now", file, e);
+            LOG.debug("{}: cannot recreate the deleted database yet", file, e);
             return false;
         }
     }
@@ -567,7 +570,10 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         try {
             frozen.close();
         } catch (StoreException e) {
-            LOG.debug("{}: cannot close the database that this file has replaced", file, e);
+            LOG.debug(
+                    "{}: the database was replaced, but the connection to the old file cannot be closed",
+                    file,
+                    e);
         }
     }
 }

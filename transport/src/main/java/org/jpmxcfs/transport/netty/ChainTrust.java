@@ -69,7 +69,7 @@ final class ChainTrust implements X509TrustManager {
             return Optional.empty();
         }
         return Optional.of(
-                "certificate of %s is valid from %s to %s, but the time on this node is %s: set the clocks right; a restart of that node renews its certificate"
+                "certificate of %s is valid from %s to %s, but the time on this node is %s: correct the clocks; a restart of that node renews its certificate"
                         .formatted(Certificates.commonName(certificate), begin, end, now));
     }
 

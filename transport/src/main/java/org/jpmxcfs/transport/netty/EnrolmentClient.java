@@ -48,7 +48,8 @@ public final class EnrolmentClient {
             Duration timeout)
             throws IOException {
         if (request.length > EnrolmentService.REQUEST_BYTES_MAX) {
-            throw new IllegalArgumentException("a request of " + request.length + " bytes");
+            throw new IllegalArgumentException(
+                    "the join request is too large: " + request.length + " bytes");
         }
         String place = LinkText.address(address);
         if (address.isUnresolved()) {
@@ -140,7 +141,7 @@ public final class EnrolmentClient {
                     .formatted(e.getMessage());
         }
         if (e instanceof EOFException || e instanceof SocketException) {
-            return "the other node closed the connection without an answer; try it again when 'jpmxcfs health' there says OK";
+            return "the other node closed the connection without an answer; try again when 'jpmxcfs health' there says OK";
         }
         if (e instanceof SSLException) {
             return "the other side does not speak "

@@ -94,7 +94,13 @@ final class FrameCodec {
                 int bytesMax = LENGTH_BYTES + FRAME_BYTES_MAX;
                 if (buffer.capacity() == bytesMax) {
                     String kind = frame.getClass().getSimpleName();
-                    throw new IllegalArgumentException(kind + " of over " + bytesMax + " bytes", e);
+                    throw new IllegalArgumentException(
+                            "cannot send a network frame of type "
+                                    + kind
+                                    + ": it exceeds the limit of "
+                                    + bytesMax
+                                    + " bytes",
+                            e);
                 }
                 buffer = ByteBuffer.allocate(Math.min(2 * buffer.capacity(), bytesMax));
             }
@@ -137,7 +143,8 @@ final class FrameCodec {
         } else if (frame instanceof Frame.Enrolled enrolled) {
             putBytes(enrolled.answer(), begin(ENROLLED, out));
         } else {
-            throw new IllegalArgumentException("no form for " + frame);
+            throw new IllegalArgumentException(
+                    "internal error: cannot encode a network frame of unknown type: " + frame);
         }
     }
 
@@ -258,7 +265,8 @@ final class FrameCodec {
     private static Frame value(ByteBuffer in) throws MalformedException {
         byte[] key = bytes(KEY_BYTES_MAX, in);
         if (key.length == 0) {
-            throw new MalformedException("received a status value without a key");
+            throw new MalformedException(
+                    "received an invalid status message from another node: its key is empty");
         }
         return new Frame.Value(Names.ofBytes(key), bytes(VALUE_BYTES_MAX, in));
     }

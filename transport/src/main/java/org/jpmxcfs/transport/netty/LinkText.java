@@ -50,7 +50,7 @@ final class LinkText {
         if (cause instanceof IOException || cause instanceof MalformedException) {
             return words(cause);
         }
-        LOG.error("a connection failed, and is closed", failure);
+        LOG.error("closing a connection to another node after an error", failure);
         return cause.toString();
     }
 

@@ -122,6 +122,6 @@ final class ListeningSockets {
     private void close(InetAddress address) {
         sockets.remove(address)
                 .close()
-                .addListener(done -> LOG.debug("not listening on {}", address));
+                .addListener(done -> LOG.debug("not listening for other nodes on {}", address));
     }
 }

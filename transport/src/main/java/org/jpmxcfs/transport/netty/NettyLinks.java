@@ -415,7 +415,11 @@ public final class NettyLinks implements Links, AutoCloseable {
                 || key.length() > FrameCodec.KEY_BYTES_MAX
                 || value.length > FrameCodec.VALUE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a key of " + key.length() + " with a value of " + value.length + " bytes");
+                    "cannot send a status entry to other nodes: its key is empty, or the entry is too large (key: "
+                            + key.length()
+                            + " bytes, value: "
+                            + value.length
+                            + " bytes)");
         }
         if (unpublished.put(key, value.clone()) == null) {
             runOnLoop(() -> sendValue(key, unpublished.remove(key)));
@@ -427,7 +431,8 @@ public final class NettyLinks implements Links, AutoCloseable {
             // A disconnected member that has a deleted value keeps it until this node restarts.
             values.values().removeIf(old -> old.length == 0);
             if (values.size() >= KEYS_MAX) {
-                String text = "status entry %s is not sent to other nodes: more than %d keys";
+                String text =
+                        "status entry %s is not sent to other nodes: this node has reached the limit of %d status entries";
                 log.warn("values", text.formatted(key, KEYS_MAX));
                 return;
             }

@@ -283,7 +283,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 || !certifiedNames.contains(path.peer.member().name())
                 || !certifiedNames.contains(welcome.name())) {
             end(
-                    "this address is answered by node %s with id %d; is the address in corosync.conf right?"
+                    "a different node answers at this address: %s with id %d; is the address in corosync.conf right?"
                             .formatted(
                                     certifiedNames.get(0),
                                     Integer.toUnsignedLong(welcome.nodeId())));
@@ -320,7 +320,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                                                     + answer.length
                                                     + " bytes)"
                                             : LinkText.describe(failure);
-                            refuse("the request could not be answered: " + why);
+                            refuse("the join request could not be answered: " + why);
                         },
                         links.loop);
     }
@@ -573,7 +573,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
             case ANSWERING -> {
                 if (ageNanos > LinkSettings.ENROLMENT_NANOS) {
                     refuse(
-                            "the join request was not completed within %s; try it again when 'jpmxcfs health' there says OK"
+                            "the join request was not completed within %s; try again when 'jpmxcfs health' there says OK"
                                     .formatted(seconds(LinkSettings.ENROLMENT_NANOS)));
                 }
             }
@@ -656,7 +656,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     private void misplaced(Frame frame) {
-        String sender = certifiedNames.isEmpty() ? "it has no certificate, and " : "it ";
+        String sender =
+                certifiedNames.isEmpty()
+                        ? "the other side has no certificate, and "
+                        : "the other side ";
         end(sender + "sent an unexpected message of type " + frame.getClass().getSimpleName());
     }
 

@@ -264,7 +264,7 @@ final class PeerLink {
 
     void logListenerFailure(String event, RuntimeException failure) {
         LOG.error(
-                "{} of node {} could not be processed",
+                "{} of node {} could not be processed because of an internal error; please report it",
                 event,
                 Integer.toUnsignedString(member.id()),
                 failure);

@@ -63,9 +63,9 @@ class EnrolmentClientTest {
                                 (request, from) ->
                                         CompletableFuture.completedFuture(
                                                 new byte[EnrolmentService.ANSWER_BYTES_MAX + 1]))) {
-            assertFails("the other node refused: the request could not be answered", throwing);
+            assertFails("the other node refused: the join request could not be answered", throwing);
             assertFails(
-                    "the other node refused: the request could not be answered: the answer to the join request is too large (",
+                    "the other node refused: the join request could not be answered: the answer to the join request is too large (",
                     large);
         }
     }

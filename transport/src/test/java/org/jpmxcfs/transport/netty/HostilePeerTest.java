@@ -75,7 +75,8 @@ class HostilePeerTest {
 
             stranger.awaitEnd();
 
-            log.await("it has no certificate, and sent an unexpected message of type Carried");
+            log.await(
+                    "the other side has no certificate, and sent an unexpected message of type Carried");
         }
     }
 
@@ -86,7 +87,8 @@ class HostilePeerTest {
 
             stranger.awaitEnd();
 
-            log.await("it has no certificate, and sent an unexpected message of type Hello");
+            log.await(
+                    "the other side has no certificate, and sent an unexpected message of type Hello");
         }
     }
 
@@ -97,7 +99,7 @@ class HostilePeerTest {
 
             link.awaitEnd();
 
-            log.await("it sent an unexpected message of type Enrol");
+            log.await("the other side sent an unexpected message of type Enrol");
         }
     }
 

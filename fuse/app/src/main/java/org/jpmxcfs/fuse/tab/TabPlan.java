@@ -52,7 +52,7 @@ public record TabPlan(
         boolean undone,
         String reason) {
     static final String HIDDEN =
-            "the change involves a secret, a file without settings, or an object that you have no permission to see";
+            "the change involves a secret, a file that is not made up of settings, or an object that you have no permission to see";
 
     /** The fields are as in {@link TabChanges.Row}. */
     public record Edit(

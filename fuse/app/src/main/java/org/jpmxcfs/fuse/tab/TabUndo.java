@@ -83,7 +83,7 @@ public record TabUndo(
         String name = change.name();
         if (update.changesSlot() || update.exchangesDisk()) {
             return Optional.of(
-                    "a volume would move to another disk slot, or replace another volume");
+                    "the undo would move a volume to another disk slot, or replace one volume with another");
         } else if (!GuestUpdate.isForApi(change) || !Disclosure.TAB.shows(kind, name)) {
             return Optional.of(
                     name
@@ -93,7 +93,7 @@ public record TabUndo(
         boolean needsRoot =
                 Stream.concat(change.before().stream(), change.after().stream())
                         .anyMatch(it -> row.needsRoot(it) || Disk.hostPath(name, it).isPresent());
-        return Optional.of("Proxmox accepts %s from root@pam only".formatted(name))
+        return Optional.of("Proxmox allows only root@pam to set %s".formatted(name))
                 .filter(reason -> needsRoot && !user.isRoot());
     }
 }

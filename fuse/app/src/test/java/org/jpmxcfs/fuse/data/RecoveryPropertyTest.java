@@ -87,7 +87,8 @@ class RecoveryPropertyTest {
         Map<RecoveryProperty, Boolean> results = twoGaps.run();
 
         // then
-        assertTrue(twoGaps.transcript().contains("no repair can help"), twoGaps::transcript);
+        assertTrue(
+                twoGaps.transcript().contains("the data cannot be repaired"), twoGaps::transcript);
         assertFalse(results.containsValue(false), twoGaps::transcript);
     }
 

@@ -116,7 +116,7 @@ class TabPlanTest {
                     jobs.cfg; vzdump: 1st; ''; cannot create a job whose id does not begin with a letter
                     jobs.cfg; vzdump: j~ protected 1; vzdump: j; protected only together with storage
                     storage.cfg; dir: aa~ path /a; dir: aa~ path /b; path cannot be reverted safely
-                    storage.cfg; # mine~dir: aa; # mine~dir: aa~ disable; storage.cfg has or would get a comment
+                    storage.cfg; # mine~dir: aa; # mine~dir: aa~ disable; storage.cfg contains, now or after the undo, a comment
                     datacenter.cfg; http_proxy: http://a:SECRET@b; keyboard: de; a secret
                     datacenter.cfg; new-option: SECRET; keyboard: de; no permission to see
                     firewall/100.fw; [RULES]~IN DROP~OUT DROP; [RULES]~IN ACCEPT~OUT ACCEPT; several edits of a firewall

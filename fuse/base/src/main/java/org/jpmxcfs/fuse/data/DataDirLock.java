@@ -127,7 +127,7 @@ public final class DataDirLock implements AutoCloseable {
         if (e instanceof FileAlreadyExistsException there) {
             // That something exists is known without the disk.
             boolean isFile = Files.isRegularFile(Path.of(there.getFile()));
-            return isFile ? "it is a file" : "its disk fails: see 'dmesg'";
+            return isFile ? "it is a file" : "its disk is failing: see 'dmesg'";
         }
         return e instanceof NoSuchFileException ? "it cannot be created there" : FailureText.of(e);
     }

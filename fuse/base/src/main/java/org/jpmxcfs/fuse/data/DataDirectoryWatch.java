@@ -112,7 +112,7 @@ public final class DataDirectoryWatch implements AutoCloseable {
 
     private void report(String reason, Exception failure) {
         LOG.error(
-                "{}: deleted or replaced files cannot be rewritten, and changes are refused until they can; do not stop this node before you have copied the files of its mount: {}",
+                "{}: files of this data directory were deleted or replaced and cannot be rewritten, so changes are refused for now; back up the files in the mount before you stop this node: {}",
                 data,
                 reason);
     }
@@ -142,7 +142,7 @@ public final class DataDirectoryWatch implements AutoCloseable {
                                         Plural.of(segments.size(), "file"),
                                         segments.get(segments.size() - 1));
         restored =
-                "files in the data directory %s were deleted, moved or replaced while this node runs; they were rewritten, and no change is lost.%s %s"
+                "files in the data directory %s were deleted, moved or replaced while this node was running; they were rewritten, and no change is lost.%s %s"
                         .formatted(data, lost, history.orElse(""))
                         .strip();
         LOG.warn(restored);

@@ -61,7 +61,7 @@ public final class DataReport {
             findings.add(
                     unusable.get(0)
                             + others
-                            + ": outdated, unreadable, or part of another journal");
+                            + ": cannot be used (outdated, unreadable, or part of another journal)");
         }
         journal.gaps().forEach(gap -> findings.add(gap.sentence()));
         long known =
@@ -99,7 +99,7 @@ public final class DataReport {
         }
         for (EntryRange range : replaced) {
             steps.add(
-                    "replace %s by a gap in the history, which keeps the changes before and after the gap"
+                    "replace %s by a gap in the history (earlier and later changes are kept)"
                             .formatted(range.text()));
         }
         verdict.facts().filled().stream()
@@ -157,7 +157,7 @@ public final class DataReport {
         }
         return isUsable()
                 ? ""
-                : "no later entry is known, but some may have existed, because no clean shutdown was recorded";
+                : "no later journal entry was found, but the newest changes may be missing because no clean shutdown was recorded";
     }
 
     /**
@@ -289,7 +289,7 @@ public final class DataReport {
 
     /** What to do about a gap that no repair can close. */
     public String remedyOfGap() {
-        return "restore the file from a backup, or repeat the repair after further changes; to begin a new history instead, "
+        return "restore the file from a backup, or run the repair again after the node has recorded more changes; to begin a new history instead, "
                 + (verdict.facts().member().isPresent()
                         ? remedyOfMember(data)
                         : "start and stop the node, then run "

@@ -153,7 +153,7 @@ final class DatabaseFingerprint {
             markReached(journal, appliedIndex); // first, as it needs no space
             write(openLine(journal, appliedIndex));
         } catch (IOException e) {
-            LOG.debug("{} cannot be written", file, e);
+            LOG.debug("cannot record the journal position of the database in {}", file, e);
         }
     }
 

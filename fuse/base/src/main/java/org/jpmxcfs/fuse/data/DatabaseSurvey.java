@@ -196,7 +196,10 @@ final class DatabaseSurvey {
             return leftOut.isEmpty()
                     && survey.readTree(data.base(), index, then -> hasBadRowsOnly(then, present));
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{}: its rows cannot be compared with the journal", data.database(), e);
+            LOG.debug(
+                    "{}: cannot check the rows of this database against the journal",
+                    data.database(),
+                    e);
             return false;
         }
     }

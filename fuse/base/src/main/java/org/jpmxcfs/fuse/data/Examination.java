@@ -261,7 +261,8 @@ public final class Examination {
                 synced = Math.max(synced, AuditChain.lastIndexIn(data.journal(), journal));
             } catch (IOException e) {
                 LOG.debug(
-                        "cannot read the number of the last journal entry from the hash chain", e);
+                        "cannot read the number of the last journal entry from the journal's hash chain",
+                        e);
             }
         }
         return new DataFacts.Evidence(synced, isStopped);

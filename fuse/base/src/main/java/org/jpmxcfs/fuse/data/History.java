@@ -46,11 +46,11 @@ public record History(
     public History {
         if (age.compareTo(Duration.ofMinutes(1)) < 0) {
             throw new IllegalArgumentException(
-                    "the age limit of the history, " + age + ", is below a minute");
+                    "the age limit of the history, " + age + ", must be at least one minute");
         }
         if (bytes < BYTES_MIN) {
             throw new IllegalArgumentException(
-                    "the size limit of the history, " + bytes + " bytes, is below 1MiB");
+                    "the size limit of the history, " + bytes + " bytes, must be at least 1MiB");
         }
     }
 

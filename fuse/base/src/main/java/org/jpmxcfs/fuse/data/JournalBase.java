@@ -85,7 +85,10 @@ record JournalBase(Path file, long index) {
                         journal.id().toString().getBytes(StandardCharsets.US_ASCII));
             }
         } catch (IOException e) {
-            LOG.debug("{} cannot be written", data.emptyStart(), e);
+            LOG.debug(
+                    "cannot write {}, which records that the journal began with an empty tree",
+                    data.emptyStart(),
+                    e);
         }
     }
 
@@ -156,7 +159,7 @@ record JournalBase(Path file, long index) {
         }
         return base.appliedIndex() + 1 < journal.firstIndex()
                         || base.appliedIndex() > journal.lastIndex()
-                ? "at entry %d, while the journal has entries %d to %d"
+                ? "a database as of entry %d, which does not match the journal (entries %d to %d)"
                         .formatted(base.appliedIndex(), journal.firstIndex(), journal.lastIndex())
                 : "";
     }

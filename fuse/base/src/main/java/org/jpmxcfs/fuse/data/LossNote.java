@@ -47,7 +47,10 @@ public final class LossNote {
                     data.lossNote(), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             DurableFiles.sync(data.lossNote());
         } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", data.lossNote(), FailureText.of(e));
+            LOG.warn(
+                    "cannot save the warning about the incomplete recovery in {}: {}",
+                    data.lossNote(),
+                    FailureText.of(e));
         }
     }
 

@@ -377,7 +377,7 @@ public final class Recovery {
         Backups.importFrom(data.database(), data.database(), true, clock.instant());
         LossNote.write(
                 data,
-                "the journal could not be replayed, so the history began again",
+                "the journal could not be replayed, so a new history was started",
                 clock.instant());
         notices.accept(
                 "%s. This node serves the tree of config.db, with a new journal. The old journal is backed up as %s."

@@ -296,7 +296,8 @@ public final class Retention implements AutoCloseable {
         if (isRead) {
             warn(
                     reader.map(Retention::remedy)
-                            .orElse("they are read, for example by an open web UI of this node"));
+                            .orElse(
+                                    "the old journal entries are still being read, for example by an open web UI of this node"));
         }
         if (first <= before) {
             return false;
@@ -318,7 +319,7 @@ public final class Retention implements AutoCloseable {
             return false;
         }
         warned = "";
-        LOG.info("entries {} to {} of the journal are deleted", before, journal.firstIndex() - 1);
+        LOG.info("deleted old journal entries {} to {}", before, journal.firstIndex() - 1);
         return true;
     }
 
@@ -343,7 +344,7 @@ public final class Retention implements AutoCloseable {
             return false;
         }
         long first = archive.firstIndexFrom(wanted);
-        LOG.info("the archived history before entry {} is deleted", first);
+        LOG.info("deleted the archived history before entry {}", first);
         if (wanted > wantedWithSpace && disk.freeBytes() < disk.reserveBytes()) {
             noteLoss("before entry " + first, disk.freeBytes());
         }
@@ -361,7 +362,7 @@ public final class Retention implements AutoCloseable {
                 LimitChange.store(history, data);
                 areLimitsStored = true;
             } catch (IOException e) {
-                LOG.debug("the limits of the history are stored later", e);
+                LOG.debug("cannot save the --history limits in the data directory; will retry", e);
             }
         }
         return history;
@@ -400,7 +401,7 @@ public final class Retention implements AutoCloseable {
             LimitChange coming = lowered;
             return coming == null ? "" : coming.warning();
         }
-        return "the history %s was deleted at %s, as only %d MiB of the disk were free: make room there"
+        return "the history %s was deleted at %s, because only %d MiB of the disk were free: free some disk space"
                 .formatted(
                         last.what(),
                         last.time().truncatedTo(ChronoUnit.SECONDS),
@@ -592,7 +593,8 @@ public final class Retention implements AutoCloseable {
             }
         } catch (ReplayInterruptedException e) {
             if (!mustYield()) { // otherwise a later run continues
-                beginAnew("the journal grows faster than it is read");
+                beginAnew(
+                        "new journal entries arrive faster than old ones can be merged into base.db");
             }
         } catch (JournalException e) {
             if (e.reason() != JournalException.Reason.DAMAGED) {
@@ -613,7 +615,7 @@ public final class Retention implements AutoCloseable {
     /** Makes the present state the base, which has all entries that are about to be dropped. */
     private void beginAnew(String reason) throws IOException {
         LOG.warn(
-                "{}: cannot advance base.db to entry {} ({}); the journal now starts there",
+                "{}: cannot replay the journal into this base database up to entry {} ({}); the current tree is copied instead, so earlier trees can no longer be rebuilt from this file",
                 base,
                 materializer.flushedIndex() + 1,
                 reason);
@@ -665,7 +667,7 @@ public final class Retention implements AutoCloseable {
                 materializer.baseLock().unlock();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("the index of the history was not extended", e);
+            LOG.debug("cannot add the newest changes to the history index; will retry", e);
             return false;
         }
     }
@@ -683,7 +685,7 @@ public final class Retention implements AutoCloseable {
         try {
             return journal.compressNext(this::restAsLong) || hasSegmentBegun();
         } catch (IOException | RuntimeException e) {
-            LOG.debug("a segment of the journal was not compressed", e);
+            LOG.debug("cannot compress a journal segment; it stays uncompressed for now", e);
             return false;
         }
     }
@@ -697,13 +699,13 @@ public final class Retention implements AutoCloseable {
         if (!reason.equals(warned)) {
             warned = reason;
             LOG.warn(
-                    "old entries of the journal cannot be deleted, so it may exceed --history; it is tried again each minute: {}",
+                    "old entries of the journal cannot be deleted, so the journal may exceed the --history limit; retrying every minute: {}",
                     reason);
         }
     }
 
     private static String remedy(String process) {
-        return "process %s reads them; end it, or unmount the past tree that 'jpmxcfs status' lists for it"
+        return "process %s is still reading the old journal entries; stop that process, or unmount its mount of a past tree (see 'jpmxcfs status')"
                 .formatted(process);
     }
 

@@ -74,7 +74,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
             String warning =
                     host.fault().isEmpty()
                             ? ""
-                            : "corosync.conf of this machine cannot be read (%s), so this node may belong to a cluster: read-only; correct the file, or serve this node alone with --local"
+                            : "corosync.conf of this machine cannot be read (%s), so this node may belong to a cluster and is read-only; correct the file, or run the node standalone with --local"
                                     .formatted(host.fault());
             return serve(Tree.OF_CLUSTER, Mode.COROSYNC, found, host.clusterName(), warning);
         }
@@ -110,7 +110,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
         }
         String warning =
                 host.isNewerThan(own)
-                        ? "corosync.conf of this machine is newer than the one in the tree, and was not overwritten: copy it into the mount"
+                        ? "corosync.conf of this machine is newer than the one in the tree, and was not overwritten: to use the newer file in the cluster, copy it into the mount"
                         : "";
         return serve(tree, Mode.COROSYNC, found, own.clusterName(), warning);
     }
@@ -118,7 +118,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
     private static StartDecision ofTreeWithoutCluster(StartFacts found, Tree tree) {
         if (found.engine() == Engine.COROSYNC && tree != null) {
             return refused(
-                    "--engine=corosync: the tree holds no corosync.conf, and could overwrite the tree of a cluster; to join a cluster, delete config.db and start again");
+                    "--engine=corosync: the tree in config.db has no corosync.conf, so joining with it could overwrite the cluster's files; to join a cluster, delete config.db and start again");
         }
         String warning =
                 found.host().namesOthers(found.nodeName())

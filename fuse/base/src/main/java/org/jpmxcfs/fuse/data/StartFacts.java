@@ -59,14 +59,17 @@ public record StartFacts(
 
         /** The machine's file for a daemon that must use neither the file nor Corosync. */
         public static final Conf WITHHELD =
-                new Conf(Optional.empty(), Optional.empty(), "left to the machine's own daemon");
+                new Conf(
+                        Optional.empty(),
+                        Optional.empty(),
+                        "only the system's jpmxcfs daemon may use this file");
 
         public static Conf of(byte[] content) {
             Optional<String> text = Optional.of(Names.ofBytes(content));
             try {
                 ConfiguredCluster read = ConfiguredCluster.read(content);
                 return read.nodes().isEmpty()
-                        ? new Conf(text, Optional.empty(), "corosync.conf names no node")
+                        ? new Conf(text, Optional.empty(), "corosync.conf lists no nodes")
                         : new Conf(text, Optional.of(read), "");
             } catch (CorosyncException e) {
                 return new Conf(text, Optional.empty(), e.getMessage());

@@ -206,7 +206,7 @@ public final class StoppedNode implements AutoCloseable {
             lines.set(
                     0,
                     isNothing
-                            ? "no row differs: nothing was imported"
+                            ? "the database has the same content as the current tree: nothing was imported"
                             : done.text(tree().find(CorosyncConf.PATH) != null));
         }
         return lines;

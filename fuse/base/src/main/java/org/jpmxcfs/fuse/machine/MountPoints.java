@@ -95,7 +95,7 @@ public final class MountPoints {
                 && (Files.exists(mountPoint, LinkOption.NOFOLLOW_LINKS)
                         || !Files.isDirectory(mountPoint.toAbsolutePath().getParent()))) {
             throw new UserException(
-                    "%s: mount point is not a directory; make it with 'mkdir -p %1$s'"
+                    "%s: mount point is not a directory; create it with 'mkdir -p %1$s'"
                             .formatted(mountPoint));
         }
     }
@@ -120,7 +120,10 @@ public final class MountPoints {
         try {
             Files.deleteIfExists(mountPoint);
         } catch (IOException e) {
-            LOG.warn("{}: not removed: {}", mountPoint, e.toString());
+            LOG.warn(
+                    "{}: cannot remove the mount point directory that jpmxcfs had created: {}",
+                    mountPoint,
+                    e.toString());
         }
     }
 

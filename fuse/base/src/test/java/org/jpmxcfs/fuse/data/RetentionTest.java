@@ -250,13 +250,23 @@ class RetentionTest {
             // then
             assertEquals(1, logged.messages().size(), logged.messages()::toString);
             String warning = logged.messages().get(0);
-            assertTrue(warning.contains("process " + reader.pid() + " reads them"), warning);
+            assertTrue(
+                    warning.contains(
+                            "process "
+                                    + reader.pid()
+                                    + " is still reading the old journal entries"),
+                    warning);
             assertTrue(warning.endsWith(retention.trouble()), warning);
             assertFalse(retention.trouble().isEmpty());
             try (ReadOnlyJournal own = ReadOnlyJournal.open(dataDir.resolve("journal"))) {
                 assertEquals(1, own.firstIndex());
                 String trouble = retention.trouble();
-                assertTrue(trouble.contains("process " + reader.pid() + " reads them"), trouble);
+                assertTrue(
+                        trouble.contains(
+                                "process "
+                                        + reader.pid()
+                                        + " is still reading the old journal entries"),
+                        trouble);
             }
             assertEquals(1, node.journal.firstIndex());
             reader.destroyForcibly().waitFor();

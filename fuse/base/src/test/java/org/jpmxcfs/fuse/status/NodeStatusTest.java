@@ -138,8 +138,10 @@ class NodeStatusTest {
     @Test
     void shouldNoteThatAReaderKeepsOldEntries() throws Exception {
         assertEquals(
-                List.of("old entries cannot be deleted: process 7 reads them"),
-                read("{'journal':{'retentionTrouble':'process 7 reads them'}}").notes());
+                List.of(
+                        "old entries cannot be deleted: process 7 is still reading the old journal entries"),
+                read("{'journal':{'retentionTrouble':'process 7 is still reading the old journal entries'}}")
+                        .notes());
     }
 
     @Test

@@ -146,7 +146,8 @@ final class HistoryChild {
         long minutes = TimeUnit.NANOSECONDS.toMinutes(checked.pendingNanos());
         return minutes < CHECK_MINUTES_MAX
                 ? checked.trouble
-                : "no result for %d minutes".formatted(minutes);
+                : "the configuration check has returned no result for %d minutes"
+                        .formatted(minutes);
     }
 
     <R extends Record> R ask(Request<R> request) throws IOException {
@@ -184,8 +185,8 @@ final class HistoryChild {
             return "has run out of memory";
         }
         return status > SIGNALLED
-                ? "was ended by signal " + (status - SIGNALLED)
-                : "has ended with exit status " + status;
+                ? "was terminated by signal " + (status - SIGNALLED)
+                : "exited with status " + status;
     }
 
     private boolean awaitEnd() {

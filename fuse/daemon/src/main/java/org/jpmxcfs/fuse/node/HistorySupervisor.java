@@ -115,7 +115,11 @@ final class HistorySupervisor implements AutoCloseable {
                         "history-process",
                         times.longestPause().toNanos(),
                         this::supervise,
-                        (reason, cause) -> LOG.error("no history process: {}", reason, cause));
+                        (reason, cause) ->
+                                LOG.error(
+                                        "cannot start or monitor the history process: {}",
+                                        reason,
+                                        cause));
     }
 
     /** Looks for work after a delay. A request starts the process before that. */

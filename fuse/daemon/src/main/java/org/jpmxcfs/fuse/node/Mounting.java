@@ -30,7 +30,7 @@ record Mounting(NodeConfig.Mount settings, KernelMounting kernel) {
         }
         if (settings.binding() != Binding.LIBFUSE) {
             LOG.warn(
-                    "{}: mounted by libfuse, as Linux {} is too old for the kernel binding",
+                    "{}: mounting through libfuse instead of using /dev/fuse directly, because Linux {} is too old for --binding=kernel",
                     settings.point(),
                     System.getProperty("os.version"));
         }

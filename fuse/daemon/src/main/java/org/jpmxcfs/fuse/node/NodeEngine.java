@@ -331,7 +331,7 @@ final class NodeEngine extends NodePart
     static String noQuorum(Mode mode, String cluster) {
         String remedy =
                 mode == Mode.MEMBER
-                        ? "this node waits for the other members; if that lasts, see 'jpmxcfs cluster status' and docs/emergency.md"
+                        ? "this node is waiting for the other members; if this persists, see 'jpmxcfs cluster status' and docs/emergency.md"
                         : "see 'jpmxcfs cluster status' and docs/emergency.md";
         return "no quorum in cluster %s; %s".formatted(cluster, remedy);
     }
@@ -429,11 +429,11 @@ final class NodeEngine extends NodePart
     private static Optional<String> detachment(Mode mode, Optional<Path> hostConfig) {
         if (hostConfig.isEmpty()) {
             return Optional.of(
-                    "the tree belongs to a Corosync cluster, and only the daemon of the system's data directory uses Corosync: mount a copy with --local, or take part in the cluster with --engine=corosync");
+                    "the tree belongs to a Corosync cluster, but a daemon with a non-default data directory does not connect to Corosync: use --local to mount this data standalone, or --engine=corosync to take part in the cluster");
         }
         return mode == Mode.DETACHED
                 ? Optional.of(
-                        "the tree belongs to another cluster than %s: delete either config.db or that file, whichever belongs to the wrong cluster, and start again"
+                        "config.db and %s belong to different clusters: stop the daemon, delete the file that belongs to the wrong cluster, and start the daemon again"
                                 .formatted(hostConfig.get()))
                 : Optional.empty();
     }

@@ -70,7 +70,7 @@ final class NodeMount implements AutoCloseable {
                 .orElseThrow(
                         () ->
                                 new UserException(
-                                        "group %s: there is no such group; make it with 'groupadd --system %s', or name another with --group"
+                                        "group %s: there is no such group; create it with 'groupadd --system %s', or name another with --group"
                                                 .formatted(group, group)));
     }
 

@@ -220,7 +220,7 @@ final class NodeStorage extends NodePart {
         boolean isOutdated = asked == outdated && NodeRecord.of(config.data()).hasChangedEngine();
         if (isOutdated) {
             notices.accept(
-                    "--engine=%s has no effect, since the cluster has changed its engine while it ran: remove the option"
+                    "--engine=%s has no effect, because the cluster has been switched to another engine: remove the option"
                             .formatted(asked.word()));
         }
         return isOutdated ? Engine.AUTO : asked;

@@ -90,7 +90,7 @@ final class RunFiles {
                 action.apply(file);
             }
         } catch (IOException e) {
-            LOG.warn("{}: cannot be kept up to date: {}", file, e.toString());
+            LOG.warn("{}: cannot update this runtime file: {}", file, e.toString());
         }
     }
 }

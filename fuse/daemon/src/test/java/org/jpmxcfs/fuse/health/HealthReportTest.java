@@ -142,13 +142,14 @@ class HealthReportTest {
 
     @Test
     void shouldWarnOfAReaderThatKeepsOldEntries() throws Exception {
-        add("{'quorate':true,'journal':{'retentionTrouble':'process 7 reads them'}}");
+        add(
+                "{'quorate':true,'journal':{'retentionTrouble':'process 7 is still reading the old journal entries'}}");
 
         assertEquals(
                 List.of(
                         new Finding(
                                 Level.WARNING,
-                                "old entries cannot be deleted: process 7 reads them")),
+                                "old entries cannot be deleted: process 7 is still reading the old journal entries")),
                 report.findings());
     }
 

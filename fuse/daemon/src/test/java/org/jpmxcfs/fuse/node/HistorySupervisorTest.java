@@ -78,8 +78,8 @@ class HistorySupervisorTest {
     @ParameterizedTest
     @CsvSource({
         "exit 3, has run out of memory",
-        "exit 1, has ended with exit status 1",
-        "kill -9 $$, was ended by signal 9",
+        "exit 1, exited with status 1",
+        "kill -9 $$, was terminated by signal 9",
         "echo text instead of a message; exec sleep 600, was killed"
     })
     void shouldSayHowAProcessHasFailedAndRefuseRequests(String script, String expected) {

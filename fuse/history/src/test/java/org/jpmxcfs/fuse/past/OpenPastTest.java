@@ -197,7 +197,7 @@ class OpenPastTest {
         // when, then
         String message = assertThrows(UserException.class, () -> plan("firewall")).getMessage();
         assertEquals(
-                "firewall/cluster.fw is a directory now and was a file then; move it away first",
+                "firewall/cluster.fw is a directory now, but is a file in the version to restore; move it away first",
                 message);
     }
 

@@ -156,7 +156,7 @@ class BadInputIT {
     @Test
     void shouldRefuseAFileInThePlaceOfTheJournal() throws IOException {
         Files.createFile(daemon.data("journal"));
-        refused(FAILED, List.of(), daemon.data("journal") + " is a file", "move it");
+        refused(FAILED, List.of(), daemon.data("journal") + " is a file", "move the file away");
     }
 
     @Test

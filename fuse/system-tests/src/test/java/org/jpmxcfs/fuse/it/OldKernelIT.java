@@ -21,7 +21,8 @@ class OldKernelIT {
 
             // then
             assertEquals("text", Files.readString(node.mount("file")));
-            assertTrue(node.foregroundErr().contains("mounted by libfuse"), node::foregroundErr);
+            assertTrue(
+                    node.foregroundErr().contains("mounting through libfuse"), node::foregroundErr);
         }
     }
 }

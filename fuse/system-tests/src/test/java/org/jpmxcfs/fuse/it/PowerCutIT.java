@@ -126,7 +126,7 @@ class PowerCutIT {
 
         // then
         assertEquals(1, start.status(), start::toString);
-        assertTrue(start.err().contains("its disk fails: see 'dmesg'"), start::err);
+        assertTrue(start.err().contains("its disk is failing: see 'dmesg'"), start::err);
     }
 
     /** On a disk that has failed, each file of the node looks deleted. */

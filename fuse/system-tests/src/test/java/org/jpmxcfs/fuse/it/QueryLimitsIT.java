@@ -21,7 +21,7 @@ class QueryLimitsIT {
     private static final String TOO_LONG =
             "jpmxcfs: the query takes more than 1 s; narrow it, or raise --timeout\n";
     private static final String TOO_MUCH =
-            "jpmxcfs: the query needs more than 256 MiB; narrow it\n";
+            "jpmxcfs: the query needs more than 256 MiB of memory; narrow it\n";
 
     @TempDir static Path dir;
 

@@ -106,7 +106,7 @@ public final class CorosyncConf {
             }
         }
         if (list.all(NODE).isEmpty()) {
-            throw CorosyncException.at(list.firstLine(), "section 'nodelist' names no node");
+            throw CorosyncException.at(list.firstLine(), "section 'nodelist' lists no nodes");
         }
         return List.copyOf(members);
     }
@@ -224,7 +224,7 @@ public final class CorosyncConf {
         Integer other = linesOfUnique.putIfAbsent(what, setting.line());
         if (other != null) {
             throw CorosyncException.at(
-                    setting.line(), "%s is taken already, at line %d".formatted(what, other));
+                    setting.line(), "%s is already used at line %d".formatted(what, other));
         }
     }
 
@@ -461,7 +461,7 @@ public final class CorosyncConf {
             String address = wanted.getValue();
             if (wanted.getKey() >= LinkAddress.LINKS_MAX) {
                 throw new CorosyncException(
-                        "a cluster has up to %d links; give %s fewer addresses"
+                        "a cluster can have at most %d links; give %s fewer addresses"
                                 .formatted(LinkAddress.LINKS_MAX, name));
             }
             if (!isAddress(address)) {
@@ -493,7 +493,7 @@ public final class CorosyncConf {
         for (LinkAddress address : next.all()) {
             if (!taken.add(address.host() + " " + address.port())) {
                 throw new CorosyncException(
-                        "address %s with port %d is taken already; each member needs its own on each link"
+                        "address %s with port %d is already in use; each member needs a unique address and port on each link"
                                 .formatted(address.host(), address.port()));
             }
         }

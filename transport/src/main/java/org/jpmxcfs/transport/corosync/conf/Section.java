@@ -97,7 +97,7 @@ record Section(
                         "a section must begin with its name, followed by '{' at the end of the line");
             }
             if (open.size() > DEPTH_MAX) {
-                throw CorosyncException.at(number, "sections are nested too deep");
+                throw CorosyncException.at(number, "sections are nested too deeply");
             }
             open.push(opened(name, number));
         } else if (colon > 0) {
@@ -105,7 +105,8 @@ record Section(
             open.peek().settings.add(new Setting(key, line.substring(colon + 1).strip(), number));
         } else {
             throw CorosyncException.at(
-                    number, "neither 'section {' nor '}' nor 'key: value' nor a '#' comment");
+                    number,
+                    "syntax error: expected 'section {', '}', 'key: value' or a '#' comment");
         }
     }
 
@@ -122,7 +123,7 @@ record Section(
             char c = line.charAt(i);
             if (c < ' ' && c != '\t' && c != '\r' || c == 0x7F) {
                 throw CorosyncException.at(
-                        number, "not text: the file contains the byte " + (int) c);
+                        number, "the file is not plain text: it contains the byte " + (int) c);
             }
         }
     }
@@ -139,7 +140,7 @@ record Section(
         if (found.size() > 1) {
             throw CorosyncException.at(
                     found.get(1).firstLine,
-                    "section '%s' is there already, at line %d"
+                    "section '%s' is already defined at line %d"
                             .formatted(wanted, found.get(0).firstLine));
         }
         return found.get(0);
@@ -153,7 +154,7 @@ record Section(
                 if (found != null) {
                     throw CorosyncException.at(
                             setting.line,
-                            "%s is given already, at line %d".formatted(key, found.line));
+                            "%s is already set at line %d".formatted(key, found.line));
                 }
                 found = setting;
             }

@@ -43,7 +43,7 @@ public record Corosync(LibCpg cpg, LibQuorum quorum, LibCmap cmap, LibCfg cfg, L
             return Native.load(functions, soname);
         } catch (LinkageError missing) {
             throw new CorosyncCallException(
-                    "Corosync cannot be used, no library %s: install libcpg4, libquorum5, libcmap4 and libcfg7"
+                    "Corosync cannot be used, because the library %s is missing: install libcpg4, libquorum5, libcmap4 and libcfg7"
                             .formatted(soname),
                     missing);
         }

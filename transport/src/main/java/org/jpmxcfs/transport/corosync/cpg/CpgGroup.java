@@ -260,7 +260,8 @@ public final class CpgGroup implements AutoCloseable {
     private static Pointer nameStructure(String name) {
         byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
         if (bytes.length >= NAME_BYTES_MAX) {
-            throw new IllegalArgumentException("name of a group too long: " + name);
+            throw new IllegalArgumentException(
+                    "the name of the Corosync process group is too long: " + name);
         }
         Pointer structure = Native.bytes(Integer.BYTES + NAME_BYTES_MAX);
         structure.putInt(0, bytes.length + 1);

@@ -41,7 +41,8 @@ final class EpollSelector {
             events[i].putInt(DATA_AT, i);
             if (libc.epoll_ctl(epoll, EPOLL_CTL_ADD, descriptors[i], events[i]) != 0) {
                 close();
-                throw new CorosyncCallException("no epoll: the process has too many open files");
+                throw new CorosyncCallException(
+                        "cannot watch the connection to Corosync with epoll: the process has too many open files");
             }
         }
     }

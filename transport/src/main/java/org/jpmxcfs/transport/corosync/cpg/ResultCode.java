@@ -18,10 +18,10 @@ final class ResultCode {
 
     static String text(int code) {
         return switch (code) {
-            case LIBRARY -> "CS_ERR_LIBRARY: corosync does not run, or has ended";
+            case LIBRARY -> "CS_ERR_LIBRARY: corosync is not running";
             case TIMEOUT -> "CS_ERR_TIMEOUT";
             case TRY_AGAIN -> "CS_ERR_TRY_AGAIN: corosync is busy or starting";
-            case INVALID_PARAM -> "CS_ERR_INVALID_PARAM: refused as not valid";
+            case INVALID_PARAM -> "CS_ERR_INVALID_PARAM: corosync rejected an invalid parameter";
             case BAD_HANDLE -> "CS_ERR_BAD_HANDLE: the connection is closed";
             case 11 -> "CS_ERR_ACCESS: not allowed, run as root";
             case 12 -> "CS_ERR_NOT_EXIST";

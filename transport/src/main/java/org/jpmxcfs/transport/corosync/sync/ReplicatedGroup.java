@@ -136,7 +136,7 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
     final List<Consumer<? super E>> endStep() {
         if (isSynchronising() && now.nanos() - stalls.endNanos() >= 0) {
             stalls.stalled();
-            leave("the other members take no part in the synchronisation");
+            leave("the synchronisation timed out waiting for the other members");
         }
         if (mode.isError() && mode != announcedMode) {
             announcedMode = mode;
@@ -261,7 +261,7 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
     private void receiveOtherVersion(GroupMember from, Envelope message) {
         if (Integer.compareUnsigned(message.version(), version) > 0) {
             leaveReason =
-                    "node %s speaks version %s of the protocol, this node %s"
+                    "node %s uses protocol version %s, but this node uses version %s"
                             .formatted(from.nodeText(), message.version(), version);
             setMode(Mode.VERSION_ERROR);
         }

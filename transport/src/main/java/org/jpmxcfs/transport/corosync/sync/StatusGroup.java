@@ -133,7 +133,7 @@ public final class StatusGroup extends ReplicatedGroup<StatusEffects> {
         }
         if (clockSkew.received(from.nodeId(), message.seconds(), now().wireSeconds())) {
             warn(
-                    "the clock of node %s differs from this one by %+d s: set both by NTP"
+                    "the clock of node %s differs from this node's clock by %+d s: synchronise both with NTP"
                             .formatted(from.nodeText(), clockAheadSeconds(from.nodeId())));
         }
         try {

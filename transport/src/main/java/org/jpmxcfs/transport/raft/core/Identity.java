@@ -10,7 +10,8 @@ package org.jpmxcfs.transport.raft.core;
 public record Identity(int self, long incarnation, long firstRequestId) {
     public Identity {
         if (self == 0 || incarnation == 0) {
-            throw new IllegalArgumentException("node id and incarnation must not be 0");
+            throw new IllegalArgumentException(
+                    "internal error: the node id and the random id of this daemon run must not be 0");
         }
     }
 }

@@ -20,7 +20,8 @@ public record LogOutline(long index, List<TermStart> terms, List<MembersSince> m
 
     public LogOutline {
         if (terms.isEmpty() || members.isEmpty()) {
-            throw new IllegalArgumentException("an outline without terms or members");
+            throw new IllegalArgumentException(
+                    "the summary of the Raft log is invalid: it lists no Raft terms or no members");
         }
         terms = List.copyOf(terms);
         members = List.copyOf(members);

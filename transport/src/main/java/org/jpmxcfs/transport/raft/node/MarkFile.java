@@ -102,7 +102,10 @@ public final class MarkFile {
         try {
             Content content = MAPPER.readValue(Files.readAllBytes(file), Content.class);
             if (content.version() != VERSION || content.mark() == null) {
-                throw new IOException("version " + content.version() + " is not known");
+                throw new IOException(
+                        "the file is incomplete, or its format version "
+                                + content.version()
+                                + " is not supported");
             }
             return new MarkFile(file, content);
         } catch (IOException e) {

@@ -50,7 +50,7 @@ final class ReservedFile {
                 Files.write(spare, new byte[(int) missingBytes], CREATE, APPEND);
             }
         } catch (IOException e) {
-            LOG.debug("{} is extended at the next change", spare, e);
+            LOG.debug("cannot reserve disk space in {}; will retry at the next write", spare, e);
         }
     }
 

@@ -192,7 +192,10 @@ public final class RollbackDetector {
             Files.createDirectories(onDisk.toAbsolutePath().getParent());
             DurableFiles.replace(onDisk, MAPPER.writeValueAsBytes(note));
         } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", onDisk, e.toString());
+            LOG.warn(
+                    "cannot write {}, which is used to detect a data directory restored from an older copy: {}",
+                    onDisk,
+                    e.toString());
         }
     }
 }

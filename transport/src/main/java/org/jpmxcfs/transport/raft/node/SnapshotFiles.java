@@ -176,7 +176,7 @@ final class SnapshotFiles {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.warn("{} is not needed any more, but cannot be removed", file, e);
+            LOG.warn("cannot delete the obsolete snapshot file {}", file, e);
         }
     }
 
@@ -186,7 +186,7 @@ final class SnapshotFiles {
                 channel.close();
             }
         } catch (IOException e) {
-            LOG.warn("a snapshot could not be closed", e);
+            LOG.warn("cannot close the file of a Raft snapshot", e);
         }
     }
 }

@@ -110,7 +110,8 @@ public final class MessageCodec {
         } else if (message instanceof Message.Stopped m) {
             begin(STOPPED, m, out).putLong(m.incarnation());
         } else {
-            throw new IllegalArgumentException("no form for " + message);
+            throw new IllegalArgumentException(
+                    "internal error: cannot encode a Raft message of unknown type: " + message);
         }
     }
 

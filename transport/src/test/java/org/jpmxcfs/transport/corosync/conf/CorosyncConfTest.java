@@ -216,7 +216,7 @@ class CorosyncConfTest {
                 "nodeid: 1    | # nothing            | 7: section 'node' has no nodeid",
                 "quorum_votes: 1 | quorum_votes: 2   | 10: quorum_votes is 2; each node must have"
                         + " exactly 1 vote",
-                "quorum_votes: 1 | name: again       | 10: name is given already, at line 8",
+                "quorum_votes: 1 | name: again       | 10: name is already set at line 8",
                 "ring0_addr: 10.0.0.1 | a: b         | 7: section 'node' has no ring0_addr",
                 "ring0_addr: 10.0.0.1 | ring0_addr:  | 11: ring0_addr is empty",
                 "ring0_addr: 10.0.0.1 | ring0_addr: a b | 11: ring0_addr is neither an IP address"
@@ -224,9 +224,9 @@ class CorosyncConfTest {
                 "name: node1  | name: -              | 8: a node's name must consist of at most 63 letters, digits and hyphens",
                 "config_version: 1 | config_version: -1 | 21: config_version is not a number from 0"
                         + " to 9007199254740992",
-                "debug: off   | debug = off          | 2: neither 'section {' nor '}' nor 'key:"
-                        + " value' nor a '#' comment",
-                "quorum {     | totem {              | 19: section 'totem' is there already, at"
+                "debug: off   | debug = off          | 2: syntax error: expected 'section {', '}', 'key:"
+                        + " value' or a '#' comment",
+                "quorum {     | totem {              | 19: section 'totem' is already defined at"
                         + " line 15",
                 "debug: off   | }                    | 4: '}' without a section to close",
                 "debug: off   | deep {               | 1: section 'logging' is never closed by '}'",
@@ -249,18 +249,18 @@ class CorosyncConfTest {
         CorosyncConf conf = CorosyncConf.fresh("home", NODE1);
 
         // when / then
-        assertRefused("node name node1 is taken", () -> conf.withNode(NODE1));
+        assertRefused("node name node1 is already used", () -> conf.withNode(NODE1));
         assertRefused(
-                "node id 1 is taken",
+                "node id 1 is already used",
                 () -> conf.withNode(new Member(1, "node2", "10.0.0.2", 5410, true)));
         assertRefused(
-                "address 10.0.0.1 port 5410 is taken",
+                "address 10.0.0.1 port 5410 is already used",
                 () -> conf.withNode(new Member(2, "node2", "10.0.0.1", 5410, true)));
         assertRefused("names no node node9", () -> conf.withoutNode("node9"));
-        assertRefused("names no node", () -> conf.withoutNode("node1"));
+        assertRefused("lists no nodes", () -> conf.withoutNode("node1"));
         assertRefused("names no node node9", () -> conf.withName("node9", "node8"));
         assertRefused(
-                "node name node1 is taken",
+                "node name node1 is already used",
                 () ->
                         conf.withNode(new Member(2, "node2", "10.0.0.2", 5410, true))
                                 .withName("node2", "node1"));
@@ -286,9 +286,10 @@ class CorosyncConfTest {
     @Test
     void shouldRefuseWhatIsNotText() {
         assertRefused(
-                "line 2: not text: the file contains the byte 0", () -> parse("totem {\n\0\n}"));
+                "line 2: the file is not plain text: it contains the byte 0",
+                () -> parse("totem {\n\0\n}"));
         assertRefused("no section 'totem'", () -> parse(""));
-        assertRefused("nested too deep", () -> parse("a {\n".repeat(1000)));
+        assertRefused("nested too deeply", () -> parse("a {\n".repeat(1000)));
         assertRefused("larger than 1 MiB", () -> parse("\n".repeat((1 << 20) + 1)));
     }
 

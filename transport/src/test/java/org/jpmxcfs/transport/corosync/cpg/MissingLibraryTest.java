@@ -17,7 +17,7 @@ class MissingLibraryTest {
 
         // then
         assertEquals(
-                "Corosync cannot be used, no library libcpg.so.not-there: install libcpg4,"
+                "Corosync cannot be used, because the library libcpg.so.not-there is missing: install libcpg4,"
                         + " libquorum5, libcmap4 and libcfg7",
                 refused.getMessage());
     }

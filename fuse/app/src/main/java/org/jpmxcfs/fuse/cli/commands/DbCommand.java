@@ -317,7 +317,7 @@ public final class DbCommand extends CommandGroup {
         }
         if (status != 0) {
             throw new UserException(
-                    editor + " ended with status " + status + ": nothing was imported");
+                    editor + " exited with status " + status + ": nothing was imported");
         }
     }
 

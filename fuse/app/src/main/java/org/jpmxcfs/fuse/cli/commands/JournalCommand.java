@@ -290,7 +290,7 @@ public final class JournalCommand extends CommandGroup {
             return;
         }
         if (!plan.canServe()) {
-            throw new UserException("no repair can help: " + plan.refusal().orElseThrow());
+            throw new UserException("the data cannot be repaired: " + plan.refusal().orElseThrow());
         }
         plan.findings().forEach(finding -> text.println("found: " + finding));
         plan.repairs().forEach(step -> text.println("plan: " + step));
@@ -306,7 +306,7 @@ public final class JournalCommand extends CommandGroup {
         Optional<String> left = firstDamage(data);
         if (left.isPresent()) {
             throw new UserException(
-                    "the repair has left damage (%s): run 'jpmxcfs journal verify'"
+                    "some damage remains after the repair (%s): run 'jpmxcfs journal verify'"
                             .formatted(left.get()));
         }
     }

@@ -254,7 +254,7 @@ public final class MountCommand extends PrintingCommand {
         Optional<Path> outer = MountPoints.holding(MountPoints.resolved(point.getParent()));
         if (outer.isPresent()) {
             throw new UserException(
-                    "%s is inside the mount %s; name a directory outside"
+                    "%s is inside the mount %s; choose a mount point outside that mount"
                             .formatted(point, outer.get()));
         }
         running.ask(new Request.MountReadOnly(point.toString(), group));
@@ -366,7 +366,7 @@ public final class MountCommand extends PrintingCommand {
             NodeNameOption.store(config.data(), config.nodeName());
         } catch (IOException failed) {
             LOG.warn(
-                    "the node name cannot be stored ({}); give --node at the next start, too",
+                    "the node name cannot be stored ({}); pass --node again at the next start",
                     FailureText.of(failed));
         }
     }

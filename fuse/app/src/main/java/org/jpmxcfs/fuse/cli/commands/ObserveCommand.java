@@ -134,7 +134,7 @@ public final class ObserveCommand extends PrintingCommand {
                 Node.withdrawObserver();
             } catch (IOException e) {
                 note(
-                        "the other nodes may still list this observer as stopped: %s; run this again while pmxcfs runs"
+                        "the other nodes may still list this observer as stopped: %s; repeat this command while pmxcfs is running"
                                 .formatted(e.getMessage()));
             }
         }

@@ -212,7 +212,7 @@ public final class RestoreCommand extends PrintingCommand {
         if (changes.isEmpty()) {
             throw new UserException(
                     Printable.path(treePath.name())
-                            + ": the history has no change of such a file or guest; 'jpmxcfs history NAME' also accepts a user or storage, and lists periods that were not recorded");
+                            + ": no change is recorded for a file or guest with this name; to look up a user or storage, or to see gaps in the history, run 'jpmxcfs history NAME'");
         }
         HistoryOutput output =
                 new HistoryOutput(out, false, ChangeWords::atLeastOne, RemovedVersions.none());

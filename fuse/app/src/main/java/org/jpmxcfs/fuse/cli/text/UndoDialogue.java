@@ -156,7 +156,7 @@ public record UndoDialogue(
                             + " cannot be undone; the lines above say why, and 'jpmxcfs undo ID --dry-run' examines a single change");
         } else if (!report.remaining().isEmpty()) {
             throw new UserException(
-                    "the undo does not repair all that the change broke; correct the rest by hand, and run 'jpmxcfs check'");
+                    "the undo does not repair everything that the change broke; correct the rest by hand, and run 'jpmxcfs check'");
         }
     }
 

@@ -20,7 +20,7 @@ record UndoEndpoint(ApiContext context) {
         JsonNode body = ApiJson.body(request.web().body());
         JsonNode change = body.path("change");
         if (!change.isIntegralNumber() || !change.canConvertToLong() || change.asLong() < 0) {
-            throw Problem.of(400, "change: give the number of a change");
+            throw Problem.of(400, "the field 'change' must be a change number");
         }
         Author by = request.caller().by();
         UndoPlan plan =
@@ -31,7 +31,10 @@ record UndoEndpoint(ApiContext context) {
                 throw Problem.of(
                         409, "the files have changed since the preview; review the new preview");
             }
-            LOG.info("{} undoes change {}", request.caller().name(), change.asLong());
+            LOG.info(
+                    "user {} requested the undo of change {}",
+                    request.caller().name(),
+                    change.asLong());
             report = plan.carryOut(report, by, UndoPlan.numberedBy(context.status()));
         }
         return ApiJson.answer(StatusJson.tree(report));

@@ -102,7 +102,7 @@ public record AddressChange(
                         now -> now.obstacles().isEmpty() && offline(now.status()).isEmpty());
         if (!check.obstacles().isEmpty() && !isForced) {
             throw new UserException(
-                    "%s; corosync.conf is unchanged: check the addresses and the firewall, or use --force for a member that can only connect outwards"
+                    "%s; corosync.conf is unchanged: check the addresses and the firewall, or use --force for a member that can only make outgoing connections"
                             .formatted(String.join("; ", check.obstacles())));
         }
         check.obstacles().forEach(notices);
@@ -160,7 +160,7 @@ public record AddressChange(
                     files.isPresent()
                             ? "corosync.conf has the new addresses, but %s; see 'jpmxcfs cluster status'"
                                     .formatted(missing)
-                            : "the cluster does not have these addresses, and this member has no mount: run the command on a node that has one");
+                            : "the cluster does not use these addresses, and this member cannot edit corosync.conf without a mount: run the command on a node that has one");
         }
     }
 

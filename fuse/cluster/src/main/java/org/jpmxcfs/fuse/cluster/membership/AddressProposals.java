@@ -91,7 +91,8 @@ public final class AddressProposals {
     public synchronized List<String> obstacles(NewAddresses wanted) throws RefusedException {
         if (current == null || current.from() != self || !wanted.equals(asked)) {
             throw new RefusedException(
-                    "another 'cluster set-addresses' has begun meanwhile", "run one at a time");
+                    "another 'cluster set-addresses' was started in the meantime",
+                    "run one at a time");
         }
         List<String> obstacles = new ArrayList<>(unreached());
         boolean isCheckedByOthers = false;
@@ -135,7 +136,7 @@ public final class AddressProposals {
     }
 
     private void begin(Proposal proposal) {
-        LOG.info("trying the addresses that {} proposes", names.apply(proposal.from()));
+        LOG.info("testing the new cluster addresses proposed by {}", names.apply(proposal.from()));
         current = proposal;
         addresses.propose(proposal.addresses());
         addresses.runLater(ANSWER_PAUSE, () -> answer(proposal));

@@ -90,7 +90,7 @@ public record ClusterFiles(DataDirectory data) {
     public void requireSettled() throws IOException {
         if (MarkFile.open(data.mark()).installing().isPresent()) {
             throw new UserException(
-                    "this node was stopped while it received the tree of the cluster: start it once, stop it, and try again");
+                    "this node was stopped while it was receiving the tree of the cluster: start it once, stop it, and try again");
         }
     }
 
@@ -99,7 +99,7 @@ public record ClusterFiles(DataDirectory data) {
         requireSettled();
         if (MarkFile.open(data.mark()).isNewcomer()) {
             throw new UserException(
-                    "this node has not received the tree of the cluster yet, so there is nothing to recover from; recover on another survivor");
+                    "this node has not received the tree of the cluster yet, so there is nothing to recover from; run the recovery on another surviving node");
         }
     }
 

@@ -113,7 +113,10 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
         public final transient List<Long> free;
 
         TakenIdsException(List<Long> taken, List<Long> free) {
-            super("guests of the cluster have the ids " + taken + "; give these guests other ids");
+            super(
+                    "guests of the cluster already use the ids "
+                            + taken
+                            + "; change the ids of those guests on this node");
             this.taken = List.copyOf(taken);
             this.free = List.copyOf(free);
         }
@@ -150,7 +153,7 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
         byte[] message = StatusJson.bytes(request);
         if (message.length > EnrolmentService.REQUEST_BYTES_MAX) {
             throw new UserException(
-                    "%d guests are too many to be checked at once: join with --replace, then run 'jpmxcfs node adopt --from=FILE' with the old database that it names"
+                    "this node has too many guests (%d) to check for id conflicts during the join: join with --replace, then run 'jpmxcfs node adopt --from=FILE' with the old database whose path the join prints"
                             .formatted(guests.size()));
         }
         return message;
@@ -165,7 +168,8 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
         }
         if (answer.refusal() != null) {
             throw new UserException(
-                    "the cluster refuses: " + answer.refusal().replaceAll("\\p{Cntrl}+", " "));
+                    "the cluster refused the join: "
+                            + answer.refusal().replaceAll("\\p{Cntrl}+", " "));
         }
         if (!answer.isWhole()) {
             throw misunderstood(null);

@@ -41,7 +41,7 @@ public record HostConfig(Path file) {
             treeVersion = ConfiguredCluster.read(wanted).version();
         } catch (CorosyncException e) {
             return new Comparison(
-                    false, 0, 0, "corosync.conf of the tree was not applied: " + e.getMessage());
+                    false, 0, 0, "the cluster's corosync.conf was not applied: " + e.getMessage());
         }
         byte[] present = present();
         long hostVersion = versionOf(present);
@@ -98,10 +98,10 @@ public record HostConfig(Path file) {
 
     private String refusal(long treeVersion, long hostVersion) {
         if (treeVersion == 0) {
-            return "corosync.conf of the tree has no config_version: not applied; add one to its section 'totem'";
+            return "the cluster's corosync.conf has no config_version, and was not applied; add one to its section 'totem'";
         }
         if (treeVersion < hostVersion) {
-            return "corosync.conf of the tree has config_version %d, which is older than %d in %s: not applied; raise config_version above that number"
+            return "the cluster's corosync.conf was not applied: its config_version %d is lower than %d in %s; raise config_version above that number"
                     .formatted(treeVersion, hostVersion, file);
         }
         return hasDirectory()

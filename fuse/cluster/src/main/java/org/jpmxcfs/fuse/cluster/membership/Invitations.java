@@ -71,7 +71,7 @@ public record Invitations(SharedFiles files, InstantSource clock) {
         Instant expires = Instant.parse(open.get().expires());
         if (!clock.instant().isBefore(expires)) {
             throw new UserException(
-                    "this token has expired at %s; %s".formatted(expires, remedy(node)));
+                    "this token expired at %s; %s".formatted(expires, remedy(node)));
         }
     }
 

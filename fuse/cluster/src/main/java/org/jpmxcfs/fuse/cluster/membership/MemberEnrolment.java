@@ -64,7 +64,7 @@ public record MemberEnrolment(
             return CompletableFuture.supplyAsync(
                     () -> StatusJson.bytes(answerTo(request, from)), executor);
         } catch (RejectedExecutionException busy) {
-            Answer later = Answer.refused(own.nodeName() + " is busy; try it again in a minute");
+            Answer later = Answer.refused(own.nodeName() + " is busy; try again in a minute");
             return CompletableFuture.completedFuture(StatusJson.bytes(later));
         }
     }
@@ -92,7 +92,7 @@ public record MemberEnrolment(
             logRefusal(from, refused);
             return Answer.refused(refused.getMessage());
         } catch (RuntimeException defect) {
-            LOG.error("a request of {} to join failed", from.getHostAddress(), defect);
+            LOG.error("a join request from {} failed", from.getHostAddress(), defect);
             return Answer.refused(
                     "an internal error on %s (%s); please report it"
                             .formatted(own.nodeName(), defect.getClass().getSimpleName()));
@@ -103,7 +103,10 @@ public record MemberEnrolment(
     private void logRefusal(InetAddress from, IOException refused) {
         long second = clock.millis() / 1000;
         if (LOGGED.getAndSet(second) != second) {
-            LOG.info("{} may not join: {}", from.getHostAddress(), refused.getMessage());
+            LOG.info(
+                    "refused the join request of {}: {}",
+                    from.getHostAddress(),
+                    refused.getMessage());
         }
     }
 
@@ -120,7 +123,7 @@ public record MemberEnrolment(
                         .filter(id -> ids.holder(id).filter(g -> !isOf(g, request)).isPresent())
                         .toList();
         if (!taken.isEmpty()) {
-            String why = "guests of the cluster have the ids " + taken;
+            String why = "guests of the cluster already use the ids " + taken;
             return Answer.refused(why, taken, ids.free(taken.size(), brought));
         }
         PublicKey key = Keys.decodePublic(request.publicKey());
@@ -175,7 +178,7 @@ public record MemberEnrolment(
                         .withFurtherAddresses(member.name(), request.furtherAddresses());
         if (!new Invitations(files, clock).close(request.node())) {
             throw new UserException(
-                    "this token was used at this moment by another node; make a new one on a member with 'jpmxcfs cluster invite "
+                    "this token has just been used by another node; make a new one on a member with 'jpmxcfs cluster invite "
                             + request.node()
                             + "'");
         }
@@ -194,7 +197,7 @@ public record MemberEnrolment(
         long voters = conf.members().stream().filter(Member::voter).count();
         if (kind != Kind.STANDBY && voters >= CorosyncConf.NODES_MAX) {
             throw new UserException(
-                    "the cluster has %d members with a vote, and there cannot be more; remove one first"
+                    "the cluster has %d voting members, which is the maximum; remove one first"
                             .formatted(voters));
         }
     }
@@ -223,7 +226,7 @@ public record MemberEnrolment(
         Duration ahead = Duration.ofMillis(request.timeMillis() - clock.millis());
         if (ahead.abs().compareTo(SKEW_MAX) > 0) {
             throw new UserException(
-                    "the clock of %s is %d min %s that of %s; set it right, for instance with timedatectl, and join again"
+                    "the clock of %s is %d min %s that of %s; correct the time, for instance with timedatectl, and join again"
                             .formatted(
                                     request.node(),
                                     ahead.abs().toMinutes(),

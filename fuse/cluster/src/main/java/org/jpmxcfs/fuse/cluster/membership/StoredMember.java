@@ -99,7 +99,7 @@ public record StoredMember(
         }
         ClusterIdentity renewed = files.load();
         LOG.info(
-                "the certificate of this node is renewed until {}",
+                "the certificate of this node was renewed, and is valid until {}",
                 renewed.link().certificate().getNotAfter().toInstant());
         return new StoredMember(renewed, directory, listenAddress, marks);
     }

@@ -45,7 +45,7 @@ public record Token(
                 .orElseThrow(
                         () ->
                                 new UserException(
-                                        "the token is incomplete: copy the line that 'jpmxcfs cluster invite' printed, all of it"));
+                                        "the token is incomplete: copy the whole line that 'jpmxcfs cluster invite' printed"));
     }
 
     private boolean isWhole() {

@@ -33,7 +33,7 @@ final class CorosyncCheck {
 
                     @Override
                     public void lost(String reason) {
-                        trouble.complete("Corosync of this node has ended: " + reason);
+                        trouble.complete("Corosync on this node has stopped: " + reason);
                     }
                 };
         try {
@@ -46,7 +46,7 @@ final class CorosyncCheck {
         } catch (CorosyncCallException e) {
             return "Corosync cannot be reached on this node (" + e.getMessage() + "): start it";
         } catch (TimeoutException | ExecutionException e) {
-            return "Corosync of this node does not answer";
+            return "Corosync on this node does not answer";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "this node is stopping";
@@ -60,10 +60,10 @@ final class CorosyncCheck {
                         .map(Member::name)
                         .collect(Collectors.joining(", "));
         if (!missing.isEmpty()) {
-            return "Corosync of this node does not reach %s: run 'corosync-cfgtool -R', or 'systemctl restart corosync' there if that does not help"
+            return "Corosync on this node cannot reach %s: run 'corosync-cfgtool -R', or 'systemctl restart corosync' there if that does not help"
                     .formatted(missing);
         }
-        return isQuorate ? "" : "Corosync of this node has no quorum";
+        return isQuorate ? "" : "Corosync on this node has no quorum";
     }
 
     /** Ids of those of the given nodes with a process in a group; empty if that is unknown. */

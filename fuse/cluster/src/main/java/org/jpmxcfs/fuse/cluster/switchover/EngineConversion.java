@@ -80,7 +80,7 @@ public final class EngineConversion {
                 .orElseThrow(
                         () ->
                                 new UserException(
-                                        "corosync.conf does not name %s, this node: add it, then try it again"
+                                        "corosync.conf does not list this node (%s): add the node, then try again"
                                                 .formatted(nodeName)));
     }
 

@@ -41,7 +41,7 @@ public final class Switchover implements AutoCloseable {
 
     private static final long FILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
     private static final String TOO_SHORT =
-            "its journal ends more than 5 million entries before that of another node: remove the node from the cluster, and let it join again after the engine switch";
+            "this node's journal is more than 5 million entries behind another node's, too far for a switch to Raft: remove the node from the cluster, and let it join again after the engine switch";
 
     private final SwitchoverFiles files;
     private final ClusterAuthority authority;
@@ -83,7 +83,7 @@ public final class Switchover implements AutoCloseable {
     private void ask(SharedFiles locked, Engine engine) throws IOException {
         if (files.decision().isPresent()) {
             throw new UserException(
-                    "the cluster is changing its engine already: look at 'jpmxcfs cluster status'");
+                    "an engine switch is already in progress: see 'jpmxcfs cluster status'");
         }
         if (engine == Engine.NETTY) {
             isAuthorityNew = new ClusterAuthority(locked).createIfMissing(conf.clusterName());
@@ -179,7 +179,7 @@ public final class Switchover implements AutoCloseable {
                 await(FILL_NANOS_MAX, answer -> answer.lastIndex() >= index);
         if (next.size() < conf.nodes().size()) {
             throw new UserException(
-                    "not all nodes have prepared their journals in time: look into their logs, then try it again; nothing was changed");
+                    "not all nodes have prepared their journals for the engine switch in time: check their logs, then try again; nothing was changed");
         }
         return next;
     }
@@ -201,7 +201,7 @@ public final class Switchover implements AutoCloseable {
         CorosyncConf now = membership.read();
         if (!now.nodes().equals(conf.nodes()) || !now.links().equals(conf.links())) {
             throw new UserException(
-                    "the members of the cluster have changed meanwhile; nothing was changed: try it again");
+                    "the cluster membership changed during the engine switch; nothing was changed: try again");
         }
         long start = lastIndex(answers) + addedCount + ENTRIES_MAX;
         boolean isAsked = isAsked();

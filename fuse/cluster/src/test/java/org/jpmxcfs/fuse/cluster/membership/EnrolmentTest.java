@@ -215,7 +215,7 @@ class EnrolmentTest {
 
         // when / then
         assertRefused(
-                "this token has expired at 2026-11-22T13:00:00Z; make a new token on a member with 'jpmxcfs cluster invite node2'",
+                "this token expired at 2026-11-22T13:00:00Z; make a new token on a member with 'jpmxcfs cluster invite node2'",
                 () -> joining(desk(later), later).join(token, 0, Optional.empty(), 5410));
     }
 
@@ -228,7 +228,7 @@ class EnrolmentTest {
 
         // when / then
         assertRefused(
-                "the clock of node2 is 60 min ahead of that of node1; set it right, for instance"
+                "the clock of node2 is 60 min ahead of that of node1; correct the time, for instance"
                         + " with timedatectl, and join again",
                 () -> joining(desk(CLOCK), ahead).join(token, 0, Optional.empty(), 5410));
         assertRefused(

@@ -279,7 +279,8 @@ final class ChangeUndo {
             } else if (entry.event instanceof Event.FileChanged
                     && gainsSecret(path, before, after)) {
                 secrets.add(
-                        entry.object.key() + ": the undo restores a line with an earlier secret");
+                        entry.object.key()
+                                + ": the undo would restore a line that contains an earlier secret");
             }
         }
         return secrets;

@@ -249,7 +249,7 @@ final class Dependence {
         String named = users.stream().limit(USERS_NAMED_MAX).collect(Collectors.joining(", "));
         draft.note(
                 Printable.line(
-                        "%s has since come into use by %s%s; the reverted settings apply there too"
+                        "%s is now used by %s%s, which did not use it at the time of the change and will also be affected by the undo"
                                 .formatted(
                                         object,
                                         named,
@@ -277,7 +277,7 @@ final class Dependence {
         throw new DependentChangesException(
                 Printable.line(first.text),
                 first.risk == Risk.SUCCESSOR_INHERITS
-                        ? "if you mean the new one, make the change in Proxmox"
+                        ? "to change the new guest or object that now has this id, edit it in Proxmox"
                         : "",
                 dependents,
                 first.risk == Risk.ALTERED_OBJECT,

@@ -277,7 +277,9 @@ final class GuestAdvice {
         if (!source.path().node().equals(target.path().node())) {
             return without("the disk can only be reassigned while both guests are on one node");
         } else if (source.settings.get(slot).isPresent()) {
-            return without("%s of %s is in use again".formatted(slot, event.source()));
+            return without(
+                    "the original disk slot %s of %s is in use again"
+                            .formatted(slot, event.source()));
         } else if (target.settings.isInSnapshot(disk.volume())) {
             return without("the disk cannot be reassigned while a snapshot uses it");
         }

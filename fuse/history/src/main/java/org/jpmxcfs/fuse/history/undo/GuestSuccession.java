@@ -34,9 +34,11 @@ record GuestSuccession(
         ObjectKey key = ObjectFile.keyOf(guest);
         if (isRestored && isSame) {
             draft.note(
-                    key + " has since been restored from its backup, and keeps that configuration");
+                    key
+                            + " has since been restored from its backup, so the undo leaves its configuration unchanged");
         } else {
-            draft.note(key + " exists again, and keeps its present configuration");
+            draft.note(
+                    key + " exists again, so the undo leaves its current configuration unchanged");
             draft.addFinding(
                     "%s: it is unknown whether change %s restored the same guest or created a different one with the same id"
                             .formatted(key, creation.get().head().label()));

@@ -146,7 +146,7 @@ public final class PlanPreview {
                     case DELETE -> "is removed";
                     case MAKE_DIRECTORY, CREATE -> "comes back";
                     case REPLACE, EXCHANGE -> "changes";
-                    case MOVE -> "comes back from " + Printable.path(action.presentPath());
+                    case MOVE -> "moves back from " + Printable.path(action.presentPath());
                 };
         boolean isShown = action.kind() == Kind.REPLACE && !TreePaths.isSecret(action.path());
         items.add(

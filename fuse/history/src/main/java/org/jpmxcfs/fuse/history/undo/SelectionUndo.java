@@ -355,7 +355,7 @@ final class SelectionUndo {
                     .filter(object -> TreePaths.isSecret(object.file().path()))
                     .forEach(object -> stayingSecrets.putIfAbsent(object.key(), change.head()));
             throw new RefusedException(
-                    "the change must be undone separately because of a secret (%s)"
+                    "the change must be undone separately because its undo would restore a revoked secret (%s)"
                             .formatted(String.join(" | ", secrets)),
                     "");
         }

@@ -64,7 +64,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     public Verdict cleanedUp(Event.CleanedUp event) {
         return new Verdict(
                 Treatment.LEFT,
-                "Proxmox has dropped an invalid part of " + object.key(),
+                "Proxmox automatically removed an invalid entry from " + object.key(),
                 event.cause().map("this was caused by change %s"::formatted).orElse(""));
     }
 
@@ -150,8 +150,9 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     @Override
     public Verdict snapshotDeleted(Event.SnapshotDeleted event) {
         return Verdict.refused(
-                "the data of the snapshot %s of %s are gone".formatted(event.name(), object.key()),
-                "restore a backup of that time");
+                "the snapshot %s of %s was deleted, so its disk contents are gone and an undo cannot recover them"
+                        .formatted(event.name(), object.key()),
+                "restore a backup from that time");
     }
 
     @Override
@@ -234,7 +235,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     public Verdict diskReplaced(Event.DiskReplaced event) {
         Disk from = event.from();
         return Verdict.refused(
-                "%s got the volume %s, which may have newer data"
+                "%s was switched to the volume %s, which may hold newer data than the previous volume"
                         .formatted(name(from), event.to().volume()),
                 "");
     }
@@ -250,7 +251,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     @Override
     public Verdict diskDestroyed(Event.DiskDestroyed event) {
         return Verdict.refused(
-                "%s was destroyed, with the data of %s"
+                "%s was destroyed, including the data on %s"
                         .formatted(name(event.disk()), event.disk().volume()),
                 "restore it from a backup");
     }

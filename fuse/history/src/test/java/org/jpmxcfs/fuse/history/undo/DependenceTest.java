@@ -152,7 +152,7 @@ class DependenceTest {
 
         UndoPlan plan = bench.plan(undo -> undo.of(edit));
 
-        assertContains("has since come into use by " + user, plan.notes().toString());
+        assertContains("is now used by " + user, plan.notes().toString());
         assertTrue(bench.carryOut(plan).done());
         expected.forEach(
                 (file, text) -> assertEquals(text, assertDoesNotThrow(() -> bench.text(file))));

@@ -46,7 +46,7 @@ class DraftTest {
         bench.save("notes.txt", "newer\n");
 
         assertContains(
-                "notes.txt was changed a moment ago",
+                "notes.txt was changed while this command was running",
                 assertThrows(RefusedException.class, draft::plan).getMessage());
     }
 

@@ -392,7 +392,7 @@ class GuestUndoTest {
         assertEquals(config, contentOf(plan.files()));
         assertEquals(
                 List.of(
-                        "vm 103 gets its uid aaaaabbbbbcccccddddd back; backups made since have the uid eeeeefffffggggghhhhh"),
+                        "the unique id (uid) of vm 103 will be reset to aaaaabbbbbcccccddddd; backups made since the change keep the uid eeeeefffffggggghhhhh"),
                 plan.notes());
     }
 

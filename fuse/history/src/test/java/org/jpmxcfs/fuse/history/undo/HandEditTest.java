@@ -147,7 +147,7 @@ class HandEditTest {
         long edit = bench.edit(VM, "scsi1: fast:vm-103-disk-2\n" + ORIGINAL);
 
         assertContains(
-                "fast:vm-103-disk-2 is removed; no data are deleted",
+                "fast:vm-103-disk-2 is removed; no data is deleted",
                 bench.plan(undo -> undo.of(edit)).notes().toString());
     }
 
@@ -220,7 +220,8 @@ class HandEditTest {
                 bench.saveAsProxmoxDoes(script, VM, ORIGINAL.replaceFirst("(?s)\n\\[weekly.*", ""));
 
         assertContains(
-                "the data of the snapshot weekly of vm 103 are gone", bench.refusal(deleted));
+                "the snapshot weekly of vm 103 was deleted, so its disk contents are gone",
+                bench.refusal(deleted));
     }
 
     @Test
@@ -245,12 +246,14 @@ class HandEditTest {
                 ORIGINAL.replaceFirst("(?s)\n\\[weekly.*", "").replace("parent: weekly\n", "");
         long edit = bench.edit(VM, without.replace("1024", "512"));
         bench.task("anna@pve", "qmrestore 103", files -> files.replace(VM, Names.toBytes(without)));
-        assertContains("its data are gone", bench.refusal(edit));
+        assertContains("its disk contents are gone", bench.refusal(edit));
 
         start = bench.edit(VM, ORIGINAL);
         long deleted = bench.save(VM, without);
         assertContains("are gone", bench.refusal(deleted));
-        assertContains("its data are gone", bench.restoration(VM, start, false).notes().toString());
+        assertContains(
+                "its disk contents are gone",
+                bench.restoration(VM, start, false).notes().toString());
     }
 
     @ParameterizedTest
@@ -289,7 +292,10 @@ class HandEditTest {
         UndoPlan sent = bench.plan(undo -> undo.of(edit));
 
         assertTrue(direct.files().steps().get(0).update().isEmpty());
-        assertEquals(List.of("vm 103: written as a file, without Proxmox's API"), direct.notes());
+        assertEquals(
+                List.of(
+                        "vm 103: the configuration file is written directly, without Proxmox's API"),
+                direct.notes());
         assertTrue(sent.files().steps().get(0).update().isPresent());
         assertEquals(List.of(), sent.notes());
     }

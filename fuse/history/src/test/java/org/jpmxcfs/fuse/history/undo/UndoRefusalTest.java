@@ -298,7 +298,8 @@ class UndoRefusalTest {
 
         assertEquals(List.of(), bench.carryOut(bench.plan(undo -> undo.of(resized))).notes());
         assertEquals(
-                List.of("file ceph.conf: the undo restores a line with an earlier secret"),
+                List.of(
+                        "file ceph.conf: the undo would restore a line that contains an earlier secret"),
                 bench.carryOut(bench.plan(undo -> undo.of(replaced))).notes());
     }
 

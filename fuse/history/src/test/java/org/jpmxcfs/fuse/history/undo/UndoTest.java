@@ -451,7 +451,7 @@ class UndoTest {
 
         UndoReport report = bench.carryOut(plan);
 
-        assertContains("vzdump.conf was changed a moment ago", report.trouble());
+        assertContains("vzdump.conf was changed while this command was running", report.trouble());
         assertEquals(before, bench.tree());
     }
 

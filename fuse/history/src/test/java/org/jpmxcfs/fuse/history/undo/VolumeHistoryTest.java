@@ -84,7 +84,7 @@ class VolumeHistoryTest {
         long gained = bench.saveOfUnknownOrigin(WEB, BARE + "scsi0: drbd:pm-0a1b_104,size=1G\n");
 
         assertContains("destroyed or given to another guest", bench.refusal(lost));
-        assertContains("seems to have come from guest 103", bench.refusal(gained));
+        assertContains("appears to have been reassigned from guest 103", bench.refusal(gained));
         bench.answerByApi("[]");
         assertContains("reassign the disk from the guest that has its data", bench.refusal(lost));
     }

@@ -78,7 +78,7 @@ public record KernelMounting(
                 own.detach(false);
                 throw new UserException(
                         mountPoint
-                                + ": the kernel speaks FUSE 7."
+                                + ": the kernel supports only FUSE 7."
                                 + agreed.minor()
                                 + " and 7."
                                 + Negotiation.MINOR_MIN
@@ -136,7 +136,7 @@ public record KernelMounting(
     KernelMount takeOver(int descriptor, byte[] passed, KernelVersion kernel) throws IOException {
         PassedMount last = PassedMount.of(passed);
         if (!last.own().isThere()) {
-            throw new IOException("the file system was unmounted meanwhile");
+            throw new IOException("the file system was unmounted in the meantime");
         }
         if (last.isMember() != changes.isShared()) {
             throw new IOException("the node has joined or left a cluster");

@@ -136,7 +136,7 @@ class ClusterGrowthIT {
         String brief = cluster.invite(3, "--valid=1s");
         Instant end = Instant.now().plusSeconds(1);
         Until.holds("a second is over", () -> Instant.now().isAfter(end));
-        requireLine("has expired", cluster.join(3, brief));
+        requireLine("token expired", cluster.join(3, brief));
         String token = cluster.invite(3);
         requireLine("node id 1 has been given to another node", cluster.join(3, token, "--id=1"));
         requireLine("cannot be reached (No route to host)", cluster.join(3, astray(token)));

@@ -164,7 +164,7 @@ class CorosyncBindingIT {
         GroupRecorder dead = members.get(1);
         dead.await("told", () -> dead.lost() != null);
         Until.holds("told of the quorum", () -> quorum.lost != null);
-        assertTrue(dead.lost().contains("corosync does not run"), dead.lost());
+        assertTrue(dead.lost().contains("corosync is not running"), dead.lost());
         assertThrows(CorosyncCallException.class, () -> dead.group().send(new byte[8]));
         GroupRecorder first = members.get(0);
         first.await("two are left", () -> first.members().size() == 2);
@@ -249,7 +249,7 @@ class CorosyncBindingIT {
 
         // then
         assertEquals(1, refused.getMessage().lines().count());
-        assertTrue(refused.getMessage().contains("corosync does not run"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("corosync is not running"), refused.getMessage());
     }
 
     @Test

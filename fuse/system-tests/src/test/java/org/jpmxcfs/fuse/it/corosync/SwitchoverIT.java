@@ -324,7 +324,7 @@ class SwitchoverIT {
                             .order()
                             .cluster()
                             .trouble()
-                            .contains("when jpmxcfs or pmxcfs runs on node1, node2");
+                            .contains("until jpmxcfs or pmxcfs runs on node1, node2");
                 });
         assertThrows(IOException.class, () -> Files.createFile(node.path("lost")));
 

@@ -157,7 +157,10 @@ public final class AuthorExchange implements AutoCloseable {
         try {
             return value.length == 0 ? Optional.empty() : Optional.of(AuthorReport.decode(value));
         } catch (MalformedException e) {
-            LOG.warn("ignoring the report of {} on who made its changes: {}", node, e.getMessage());
+            LOG.warn(
+                    "ignoring a message from node {} about the authors of its changes: {}",
+                    node,
+                    e.getMessage());
             return Optional.empty();
         }
     }

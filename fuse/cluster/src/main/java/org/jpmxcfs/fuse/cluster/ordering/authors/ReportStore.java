@@ -48,7 +48,8 @@ public interface ReportStore {
         @Override
         public void publish(byte[] report) throws IOException {
             if (entries.set(AuthorReport.KEY, report).isPresent()) {
-                throw new IOException("this node has too many status entries");
+                throw new IOException(
+                        "this node has reached the limit of status entries that it can share with the cluster");
             }
         }
 

@@ -107,7 +107,7 @@ final class ConfigReload extends ConfigFollower {
             }
             if (comparison.isOutdated() && comparison.treeVersion() == comparison.hostVersion()) {
                 LOG.warn(
-                        "corosync.conf was changed without a higher config_version, so it is unknown which members use the new file: raise the number with each change");
+                        "corosync.conf was changed without a higher config_version, so it is unknown which members use the new file: increase config_version with each change");
             }
             if (comparison.refusal().isEmpty()) {
                 nodeLoss = NodeLoss.of(content);
@@ -202,11 +202,11 @@ final class ConfigReload extends ConfigFollower {
             } catch (CorosyncCallException e) {
                 if (e.isInvalidParameter()) {
                     fail(
-                            "Corosync refuses %s with config_version %d as invalid: correct corosync.conf in the tree, and raise the number; 'journalctl -u corosync' names the setting"
+                            "Corosync refuses %s with config_version %d as invalid: correct the cluster's corosync.conf (in /etc/pve), and increase its config_version; 'journalctl -u corosync' names the setting"
                                     .formatted(copy.file(), comparison.treeVersion()));
                     return false;
                 }
-                LOG.warn("corosync.conf is not reloaded yet: {}", e.getMessage());
+                LOG.warn("corosync.conf has not been reloaded yet: {}", e.getMessage());
                 return true;
             }
         }

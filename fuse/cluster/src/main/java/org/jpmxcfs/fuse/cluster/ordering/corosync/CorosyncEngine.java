@@ -43,7 +43,7 @@ final class CorosyncEngine implements Sequencer {
     private static final long STOP_MILLIS = 10_000;
 
     private static final String NO_PROVIDER =
-            "Corosync has no quorum provider, so that no change is accepted: add 'quorum { provider:"
+            "Corosync has no quorum provider, so this node is read-only: add 'quorum { provider:"
                     + " corosync_votequorum }' to corosync.conf, and restart Corosync on all nodes";
 
     private final Corosync corosync;
@@ -162,7 +162,7 @@ final class CorosyncEngine implements Sequencer {
     /** Why Corosync gives this node no quorum, in one line; empty while it can. */
     String quorumTrouble() {
         if (isGone) {
-            return "Corosync does not run on this node: start it with 'systemctl start corosync'";
+            return "Corosync is not running on this node: start it with 'systemctl start corosync'";
         }
         return hasProvider ? "" : NO_PROVIDER;
     }

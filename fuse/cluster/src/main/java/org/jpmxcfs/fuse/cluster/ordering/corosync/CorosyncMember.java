@@ -275,7 +275,8 @@ public final class CorosyncMember extends ClusterOrdering {
     /** Lets the cluster compare this node's tree, as after any start. */
     @Override
     public void stateRestored() {
-        engine.files.rejoin("its files were deleted and written again");
+        engine.files.rejoin(
+                "files in this node's data directory were deleted and have been recreated");
     }
 
     @Override
@@ -369,7 +370,7 @@ public final class CorosyncMember extends ClusterOrdering {
             return Corosync.load();
         } catch (CorosyncCallException missing) {
             throw new IOException(
-                    missing.getMessage() + "; or serve this node alone, with --local", missing);
+                    missing.getMessage() + "; or run this node standalone with --local", missing);
         }
     }
 }

@@ -219,7 +219,9 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
 
     @Override
     void lost(String reason) {
-        LOG.warn("Corosync is gone ({}): read-only until it is back", reason);
+        LOG.warn(
+                "lost the connection to Corosync ({}): this node is read-only until it reconnects",
+                reason);
         abandonCallers();
     }
 
@@ -281,7 +283,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
                         group ->
                                 group.fail(
                                         Mode.LEAVE,
-                                        "another member needs a file that was extended by truncate, which requires a new synchronisation"));
+                                        "the synchronisation must restart, because a sparse file (extended by truncate) has to be sent to another member in full"));
             }
         }
 
@@ -295,7 +297,11 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
             Author by = caller == null ? Author.UNKNOWN : caller.by;
             Applied applied = followed.apply(from.nodeId(), seconds, by, change);
             Outcome outcome = applied.outcome();
-            LOG.debug("node {}: {}: {}", from.nodeId(), change, outcome);
+            LOG.debug(
+                    "processed a change from node {}: {}; result: {}",
+                    from.nodeId(),
+                    change,
+                    outcome);
             answer(token, outcome);
             if (outcome.isDone() && tree.isSealed()) {
                 hasLeft = true; // what follows in this order has no effect on any node
@@ -409,7 +415,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
                 link.connectAfter(isFull ? FULL_PAUSE_NANOS : pauseNanos);
             } else {
                 abandonCallers();
-                LOG.error("this node takes no part in the cluster: {}", reason);
+                LOG.error("this node is not participating in the cluster: {}", reason);
                 groupStatus.trouble = reason;
             }
         }

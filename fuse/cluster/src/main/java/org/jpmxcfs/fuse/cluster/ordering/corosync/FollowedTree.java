@@ -269,7 +269,9 @@ final class FollowedTree {
                 Plural.of(overwritten.size(), "change"));
         overwritten.stream().limit(NAMED_MAX).forEach(name -> LOG.warn("superseded: {}", name));
         if (overwritten.size() > NAMED_MAX) {
-            LOG.warn("superseded: and {} more", overwritten.size() - NAMED_MAX);
+            LOG.warn(
+                    "{} more changes were superseded; see 'jpmxcfs history --superseded'",
+                    overwritten.size() - NAMED_MAX);
         }
     }
 

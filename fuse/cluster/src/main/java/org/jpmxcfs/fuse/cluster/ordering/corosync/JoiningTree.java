@@ -87,7 +87,7 @@ final class JoiningTree {
             Tree tree = former.tree();
             if (!Conf.in(tree).text().equals(Conf.in(materializer.tree()).text())) {
                 LOG.warn(
-                        "the previous tree belongs to another corosync.conf, and is not restored:"
+                        "this node's previous tree was not restored, because its corosync.conf differs from the current one:"
                                 + " 'jpmxcfs restore / --at={} --into=FILE.db' writes it to a file",
                         index);
                 return;

@@ -27,7 +27,7 @@ final class OwnEngineWatch {
     private static final String MISSED =
             "the other nodes have switched to Raft, but this node's data predates the switch: first save the changes that only this node has ('jpmxcfs history' lists its changes); then let it join again, with 'jpmxcfs cluster remove NODE' and 'jpmxcfs cluster invite NODE' on another node, and 'jpmxcfs cluster join --replace TOKEN' here";
     private static final String UNKNOWN =
-            "the cluster may have changed its engine without this node: this node accepts changes after half a minute, or at once when jpmxcfs or pmxcfs runs on %s";
+            "the cluster may have switched to Raft while this node was offline: this node is read-only for up to 30 s, or until jpmxcfs or pmxcfs runs on %s";
 
     private static final long FIRST_MILLIS = 100; // until Corosync has quorum and has answered
     private static final long NEXT_MILLIS = 2_000;

@@ -486,10 +486,12 @@ public final class ClusterMember extends ClusterOrdering {
             }
             if (status.leader() != 0 && (last == null || status.leader() != last.leader())) {
                 LOG.info(
-                        "node {} leads in term {}", status.labelOf(status.leader()), status.term());
+                        "node {} is the Raft leader (term {})",
+                        status.labelOf(status.leader()),
+                        status.term());
             }
             if (!status.trouble().isEmpty() && (last == null || last.trouble().isEmpty())) {
-                LOG.error("this node takes no part in the cluster: {}", status.trouble());
+                LOG.error("this node is not participating in the cluster: {}", status.trouble());
             }
             last = status;
             exchange.statusChanged(status);

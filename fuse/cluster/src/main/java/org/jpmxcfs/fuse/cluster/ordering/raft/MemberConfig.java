@@ -158,7 +158,10 @@ final class MemberConfig extends ConfigFollower {
             byte[] content = followed.present();
             return content.length == 0 ? null : CorosyncConf.parse(content);
         } catch (IOException e) {
-            LOG.warn("{} cannot be read: {}", followed.file(), e.getMessage());
+            LOG.warn(
+                    "cannot read {}, the last corosync.conf that this node applied: {}",
+                    followed.file(),
+                    e.getMessage());
             return null;
         }
     }
@@ -167,7 +170,7 @@ final class MemberConfig extends ConfigFollower {
     private String refusal(CorosyncConf found, CorosyncConf before) {
         boolean isSame = before != null && Arrays.equals(found.toBytes(), before.toBytes());
         if (before != null && !isSame && found.configVersion() <= before.configVersion()) {
-            return "corosync.conf with config_version %d is not newer than %d: not applied; raise the number with each change"
+            return "corosync.conf was not applied: its config_version %d is not higher than the current %d; increase config_version with each change"
                     .formatted(found.configVersion(), before.configVersion());
         }
         // Each would be looked for at the address of the other.

@@ -36,7 +36,11 @@ final class MemberReports {
             // An older version does not say it; its link has to suffice.
             presence.announced(from, !Boolean.FALSE.equals(report.quorate()));
             if (isFirst && report.version() != null && !report.version().equals(own)) {
-                LOG.info("version of node {}: {}; of this node: {}", name, report.version(), own);
+                LOG.info(
+                        "node {} runs jpmxcfs {}, but this node runs {}",
+                        name,
+                        report.version(),
+                        own);
             }
             if (report.timeMillis() != null) {
                 compareClocks(from, name, report.timeMillis() - System.currentTimeMillis());

@@ -95,12 +95,14 @@ final class Rejoin {
                 paths.addAll(Replayer.pathsOf(entry, tree));
             }
         } catch (IOException e) {
-            LOG.error("the changes that are lost cannot be listed: {}", e.getMessage());
+            LOG.error(
+                    "cannot list the local changes that this node loses by rejoining the cluster: {}",
+                    e.getMessage());
         }
         paths.forEach(
                 path ->
                         LOG.error(
-                                "lost, because the rest of the cluster does not have it: a change of {}",
+                                "this node's change to {} is lost, because the rest of the cluster does not have that change",
                                 path));
     }
 
@@ -132,7 +134,7 @@ final class Rejoin {
         Path kept = DatedCopy.nameOf(database, Instant.now());
         materializer.copyTo(kept);
         LOG.warn(
-                "the previous tree of this node is backed up as {}; 'jpmxcfs db import' into an empty --data-dir opens it",
+                "the previous tree of this node is backed up as {}; to inspect the backup, run 'jpmxcfs db import' with an empty --data-dir",
                 kept);
         hasLostChanges = false;
     }

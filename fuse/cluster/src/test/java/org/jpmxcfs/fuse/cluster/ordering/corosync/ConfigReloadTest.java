@@ -216,7 +216,7 @@ class ConfigReloadTest {
         runAll();
 
         // then
-        assertTrue(reload.trouble().contains("older than 4"), reload.trouble());
+        assertTrue(reload.trouble().contains("lower than 4"), reload.trouble());
         assertEquals(List.of(), reloadTimes);
     }
 

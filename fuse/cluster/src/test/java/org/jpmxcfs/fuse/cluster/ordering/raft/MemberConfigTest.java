@@ -119,7 +119,7 @@ class MemberConfigTest {
         files.replace(CorosyncConf.PATH, older.toBytes());
         follower.follow();
         String refusal =
-                "corosync.conf with config_version 1 is not newer than 2: not applied; raise the number with each change";
+                "corosync.conf was not applied: its config_version 1 is not higher than the current 2; increase config_version with each change";
         assertEquals(refusal, follower.trouble());
 
         // when

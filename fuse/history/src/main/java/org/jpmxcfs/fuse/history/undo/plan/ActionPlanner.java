@@ -392,7 +392,8 @@ final class ActionPlanner {
                 Action rest =
                         new Action(Kind.REPLACE, place.toString(), content, reversal.content());
                 actions.add(
-                        rest.refused("a disk or snapshot cannot be restored; the notes say why"));
+                        rest.refused(
+                                "a disk or snapshot cannot be restored; see the 'Note:' lines of this output for the reason"));
             } else if (reversal.notes().isEmpty()
                     && Versions.isSame(reversal.content(), present)
                     && !Versions.isSame(versions.before(), present)) {
@@ -449,7 +450,7 @@ final class ActionPlanner {
     private void clear(String path, String kindNow, String kindThen) throws IOException {
         if (!isExact) {
             throw new UserException(
-                    "%s is %s now and was %s then; move it away first"
+                    "%s is %s now, but is %s in the version to restore; move it away first"
                             .formatted(Printable.path(path), kindNow, kindThen));
         }
         delete(path);

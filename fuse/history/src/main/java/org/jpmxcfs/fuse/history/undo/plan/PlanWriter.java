@@ -191,7 +191,8 @@ final class PlanWriter {
                 || Versions.isSame(now, action.present())) {
             writeAlone(action.reversed(now.orElseThrow(), present), Optional.empty());
         } else {
-            throw new RefusedException("the file was changed again", whereToLook(action));
+            throw new RefusedException(
+                    "another program has changed the file in the meantime", whereToLook(action));
         }
         return true;
     }
@@ -202,7 +203,8 @@ final class PlanWriter {
         if (one.step.update().isPresent()) {
             return one.step.update().get().takenBack(one.left, now);
         } else if (!Versions.isSame(now, one.left)) {
-            throw new RefusedException("the file was changed again", whereToLook(action));
+            throw new RefusedException(
+                    "another program has changed the file in the meantime", whereToLook(action));
         } else if (action.path().equals(CorosyncConf.PATH) && action.kind() == Kind.REPLACE) {
             // Nodes ignore a version whose number is not higher.
             return Optional.of(
@@ -231,7 +233,7 @@ final class PlanWriter {
                 throw rejected(
                         step.action(),
                         List.of(request),
-                        "pvesh would garble a value that is not ASCII on the way to "
+                        "pvesh would garble a non-ASCII value when forwarding it to node "
                                 + guest.node(),
                         "run the command on that node");
             }
@@ -316,8 +318,9 @@ final class PlanWriter {
         }
         if (!Versions.isSame(action.wanted(), read(action))) {
             throw new RefusedException(
-                    Printable.path(action.path()) + " was written, and changed again at once",
-                    "'jpmxcfs history' shows by whom");
+                    Printable.path(action.path())
+                            + " was written, but another program changed it immediately afterwards",
+                    "'jpmxcfs history' shows who changed it");
         }
     }
 

@@ -177,7 +177,7 @@ public final class RestorationPlan {
     private Optional<String> wayOfGuests() {
         String way =
                 target.bypassesApi()
-                        ? "; a running guest does not get the change, and keeps using its disks and devices"
+                        ? "; the change is not applied to a running guest, which keeps using its current disks and devices"
                         : "";
         List<Action> ofGuests =
                 actions.stream()
@@ -189,7 +189,11 @@ public final class RestorationPlan {
                 .filter(step -> step.update.isEmpty())
                 .map(step -> ObjectFile.keyOf(GuestPath.parse(step.action.path)).toString())
                 .reduce((one, other) -> one + ", " + other)
-                .map(guests -> guests + ": written as a file, without Proxmox's API" + way);
+                .map(
+                        guests ->
+                                guests
+                                        + ": the configuration file is written directly, without Proxmox's API"
+                                        + way);
     }
 
     /** Plans to restore a path as of a moment. If exact, files that were created since then go. */
@@ -273,7 +277,8 @@ public final class RestorationPlan {
             String path, Optional<byte[]> seen, Optional<byte[]> present) throws RefusedException {
         if (!Versions.isSame(seen, present)) {
             throw new RefusedException(
-                    Printable.path(path) + " was changed a moment ago", "run the command again");
+                    Printable.path(path) + " was changed while this command was running",
+                    "run the command again");
         }
     }
 
@@ -392,7 +397,7 @@ public final class RestorationPlan {
                         : FailureText.of(failure);
         // With EIO, pmxcfs says that the outcome is unknown.
         return reason.contains("Input/output error")
-                ? reason + "; the cluster may have made the change nevertheless: look at the file"
+                ? reason + "; the cluster may have made the change anyway: check the file"
                 : reason;
     }
 

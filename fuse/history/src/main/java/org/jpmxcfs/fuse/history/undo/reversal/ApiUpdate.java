@@ -15,7 +15,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
 public interface ApiUpdate {
 
     /** Stands for a rejection if the requests were accepted, and have left the file as it was. */
-    String IGNORED = "Proxmox ignores the request";
+    String IGNORED = "Proxmox accepted the API request, but left the file unchanged";
 
     /** The update of a file; empty if the API has no way, so that the file is written directly. */
     static Optional<ApiUpdate> of(String path, Optional<byte[]> present, Optional<byte[]> wanted) {

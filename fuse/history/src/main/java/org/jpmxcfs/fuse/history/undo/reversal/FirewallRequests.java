@@ -35,7 +35,7 @@ final class FirewallRequests {
 
     static NoRequestException severalEdits() {
         return new NoRequestException(
-                "the undo needs several edits of a firewall, and each intermediate state would be active");
+                "the undo needs several edits of a firewall, and Proxmox would enforce the incomplete rules between those edits");
     }
 
     /** Proxmox puts a new rule first, so it stays disabled until it has been moved to its place. */

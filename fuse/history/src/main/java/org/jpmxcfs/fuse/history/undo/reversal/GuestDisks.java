@@ -189,7 +189,7 @@ final class GuestDisks {
             return true;
         }
         String risk =
-                "%s of %s is on %s now, and %s lacks the data written since"
+                "%s of %s now uses the volume %s; the old volume %s lacks the data written since the change"
                         .formatted(change.name(), section, next, old);
         if (volumes.isEdit()) {
             findings.add(risk);
@@ -218,7 +218,7 @@ final class GuestDisks {
                 other ->
                         obstacles.add(
                                 new RefusedException(
-                                        "%s of %s seems to have come from guest %d"
+                                        "%s of %s appears to have been reassigned from guest %d"
                                                 .formatted(slot, key, other.id()),
                                         "reassign it to that guest in Proxmox")));
         return former.isEmpty();
@@ -239,7 +239,9 @@ final class GuestDisks {
                 && !present.names(disk)
                 && !isReplacedByDispensable(disk)
                 && !origins.isEdit(disk.setting())) {
-            notes.add("%s: check that %s still exists".formatted(key, volume));
+            notes.add(
+                    "%s: check that %s still exists on the storage, because the reverted configuration uses that volume"
+                            .formatted(key, volume));
         }
         return obstacle.isEmpty();
     }
@@ -322,7 +324,7 @@ final class GuestDisks {
                 result = result.withUnused(disk, before);
             } else if (!result.names(disk) && !isBorrowed && isAddedByEdit(disk)) {
                 notes.add(
-                        "%s: only the configuration line for %s is removed; no data are deleted"
+                        "%s: only the configuration line for %s is removed; no data is deleted"
                                 .formatted(key, disk.volume()));
             } else if (!disk.isAttached() && isNewUnused(disk)) {
                 notes.add(
@@ -359,7 +361,7 @@ final class GuestDisks {
         List<String> attached = attachedOnlyIn(planned, present);
         if (!volumes.dispensable().containsAll(detached) && !attached.isEmpty()) {
             notes.add(
-                    "%s: %s replaces %s, and lacks the data written to the replaced volume"
+                    "%s: reverting will attach %s in place of %s; the guest will no longer see the data written to the detached volume"
                             .formatted(
                                     key, String.join(", ", attached), String.join(", ", detached)));
         }

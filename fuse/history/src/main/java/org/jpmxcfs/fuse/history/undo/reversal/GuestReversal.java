@@ -104,7 +104,7 @@ public final class GuestReversal {
                         && (present.uid().isEmpty() || wasOverwritten);
         if (isLost && present.uid().isPresent()) {
             notes.add(
-                    "%s gets its uid %s back; backups made since have the uid %s"
+                    "the unique id (uid) of %s will be reset to %s; backups made since the change keep the uid %s"
                             .formatted(key, before.uid().get(), present.uid().get()));
         }
         return isLost
@@ -180,7 +180,7 @@ public final class GuestReversal {
                         .toList();
         if (!gone.isEmpty()) {
             notes.add(
-                    "%s: the data of %s were destroyed, with their snapshots; restore them from a backup"
+                    "%s: the data on %s was destroyed, including all snapshots; restore the data from a backup"
                             .formatted(key, String.join(", ", gone)));
         } else if (!Disk.in(before.all()).isEmpty()) {
             notes.add(key + ": only the configuration is restored; check that its disks exist");
@@ -413,9 +413,12 @@ public final class GuestReversal {
             findings.add(doubt);
         } else if (change.effect() == ObjectChange.Effect.REMOVED) {
             notes.add(
-                    "%s: the snapshot %s is not restored; its data are gone".formatted(key, name));
+                    "%s: the snapshot %s is not restored, because its disk contents are gone from the storage"
+                            .formatted(key, name));
         } else if (change.effect() == ObjectChange.Effect.ADDED && now.isPresent()) {
-            notes.add("%s: the snapshot %s is not deleted".formatted(key, name));
+            notes.add(
+                    "%s: the snapshot %s is kept, because reverting a configuration does not delete snapshots"
+                            .formatted(key, name));
         } else if (now.isPresent() && (isEdit || change.setting("snaptime").isEmpty())) {
             // The same snapshot was edited. With another time it is another one of that name.
             List<SettingChange> edits = new ArrayList<>();

@@ -118,10 +118,10 @@ public final class RequestPlanner {
             fault = "is not a configuration file that Proxmox's API can edit";
         } else if (content.isPresent()
                 && !ConfigCheck.isReadWhole(path, content.get(), clusterFirewall)) {
-            fault = "has or would get a line that Proxmox would ignore or misread";
+            fault = "contains, now or after the undo, a line that Proxmox would ignore or misread";
         } else if (!isPlain(file.get())) {
             fault =
-                    "has or would get a comment or an unknown setting, which Proxmox's API may drop";
+                    "contains, now or after the undo, a comment or an unknown setting, which Proxmox's API may drop";
         } else {
             return file.get();
         }

@@ -116,7 +116,8 @@ class PlanWriterTest {
 
         plan = detaching(new RestorationTarget(files, Optional.empty(), Optional.empty(), true));
 
-        assertTrue(plan.notes().toString().contains("a running guest does not get the change"));
+        assertTrue(
+                plan.notes().toString().contains("the change is not applied to a running guest"));
         assertEquals(List.of(), detaching(RestorationTarget.of(files)).notes());
     }
 
@@ -254,7 +255,8 @@ class PlanWriterTest {
         assertEquals("cores: 8\n", Files.readString(guest));
         assertEquals(List.of(GUEST), done.stream().map(RestorationPlan.Action::path).toList());
         assertTrue(
-                trouble.contains("vm 103 could not be rolled back (the file was changed again"),
+                trouble.contains(
+                        "vm 103 could not be rolled back (another program has changed the file in the meantime"),
                 trouble);
     }
 

@@ -44,7 +44,7 @@ class GuestReversalTest {
                 "an applied detachment; cores: 1|scsi0: $A||[PENDING]|delete: scsi0|; cores: 1|unused0: $A|; cores: 1|scsi0: $A|; ''",
                 "an applied request for a volume; cores: 1||[PENDING]|scsi0: nas:8|; cores: 1|scsi0: $A|; cores: 1|unused0: $A|; ''",
                 "a pending exchange; scsi0: $A|unused0: $B|; scsi0: $A||[PENDING]|scsi0: $B|; scsi0: $A|unused0: $B|; ''",
-                "another disk on another bus; scsi0: $A|; sata0: $B|unused0: $A|; scsi0: $A|unused0: $B|; $A replaces $B",
+                "another disk on another bus; scsi0: $A|; sata0: $B|unused0: $A|; scsi0: $A|unused0: $B|; attach $A in place of $B",
                 "a CD; cores: 1|; cores: 1|ide2: $A,media=cdrom|; cores: 1|; ''",
                 "a deleted snapshot; cores: 1||[s]|snaptime: 1|; cores: 1|; cores: 1|; the snapshot s is not restored",
                 "an edited snapshot; cores: 1||[s]|cores: 1|snaptime: 1|; cores: 1||[s]|cores: 2|snapstate: delete|snaptime: 1|; cores: 1||[s]|cores: 1|snapstate: delete|snaptime: 1|; ''",
@@ -53,7 +53,7 @@ class GuestReversalTest {
                 "a creation; -; cores: 1|; -; ''",
                 "one with a disk; -; scsi0: $A|; -; $A can be deleted with 'pvesm free'",
                 "a destruction; cores: 1|lock: backup|; -; cores: 1|; ''",
-                "one with its disk; scsi0: $X|; -; scsi0: $X|; the data of $X were destroyed",
+                "one with its disk; scsi0: $X|; -; scsi0: $X|; the data on $X was destroyed",
                 "damage during a task; cores: 1|lock: backup|; a\0|; cores: 1|; ''",
             })
     void shouldTakeBackTheLastChange(
@@ -130,7 +130,7 @@ class GuestReversalTest {
                 "a bind mount; mp0: /a,mp=/x|; mp0: /b,mp=/x|; /a lacks the data written since",
                 "a missing volume; cores: 1|scsi0: $X|; cores: 2|; $X is not on its storage",
                 "a missing unused one; cores: 1|unused3: $X|; cores: 2|; $X is not on its storage",
-                "the disk of a snapshot; cores: 1||[s]|scsi0: $A|; cores: 2||[s]|scsi0: $B|; snapshot s is on $B now",
+                "the disk of a snapshot; cores: 1||[s]|scsi0: $A|; cores: 2||[s]|scsi0: $B|; snapshot s now uses the volume $B",
                 "the memory of a snapshot; cores: 1||[s]|vmstate: $A|; cores: 2||[s]|vmstate: $B|; $A lacks",
             })
     void shouldRefuseToMisplaceDataAndLeaveThemInARestoration(
