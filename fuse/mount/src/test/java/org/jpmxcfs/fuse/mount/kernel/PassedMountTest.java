@@ -75,7 +75,9 @@ class PassedMountTest {
                         FORM.replace(",\"opens\":1", ""))) {
             IOException refusal =
                     assertThrows(IOException.class, () -> PassedMount.of(other.getBytes()));
-            assertTrue(refusal.getMessage().matches("\\p{Print}+ version"), refusal.getMessage());
+            assertTrue(
+                    refusal.getMessage().matches("\\p{Print}+ version of jpmxcfs"),
+                    refusal.getMessage());
         }
     }
 }
