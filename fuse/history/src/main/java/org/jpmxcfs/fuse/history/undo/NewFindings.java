@@ -143,7 +143,7 @@ final class NewFindings {
             for (String path : SecretOwners.pathsOf(edit.key())) {
                 if (SecretOwners.in(path, draft.content(path)).contains(edit.key())) {
                     findings.add(
-                            "file %s: the secret of the removed %s would remain in this file, and be inherited if that name is created again"
+                            "file %s: the secret of the removed %s would remain in this file, so a new object with the same name would get the old secret"
                                     .formatted(
                                             Printable.path(path),
                                             Printable.line(edit.key().toString())));

@@ -283,7 +283,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
                         group ->
                                 group.fail(
                                         Mode.LEAVE,
-                                        "the synchronisation must restart, because a sparse file (extended by truncate) has to be sent to another member in full"));
+                                        "this node repeats the synchronisation automatically, to send another member the full content of a file that was extended by truncate"));
             }
         }
 
