@@ -114,7 +114,7 @@ class LinkTableTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 10.2.0.2, taken", "8, 10.8.0.1, up to 8 links", "1, a b, neither"})
+    @CsvSource({"2, 10.2.0.2, in use", "8, 10.8.0.1, at most 8 links", "1, a b, neither"})
     void shouldRefuseAnAddress(int link, String address, String reason) throws CorosyncException {
         CorosyncConf conf = parse(FILE);
 

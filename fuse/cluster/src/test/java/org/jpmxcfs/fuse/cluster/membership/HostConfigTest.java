@@ -76,7 +76,7 @@ class HostConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, older than 4", "none, no config_version", "'3\n{', line 3"})
+    @CsvSource({"3, lower than 4", "none, no config_version", "'3\n{', line 3"})
     void shouldKeepTheFileAndSayWhy(String ofTree, String reason) throws Exception {
         // given
         tree = CONF.formatted(ofTree);
