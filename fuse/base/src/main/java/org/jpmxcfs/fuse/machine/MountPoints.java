@@ -28,7 +28,7 @@ public final class MountPoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(MountPoints.class);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
-    private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+    public static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
     private MountPoints() {}
 

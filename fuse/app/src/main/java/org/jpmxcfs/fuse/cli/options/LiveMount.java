@@ -95,12 +95,11 @@ public record LiveMount(Path point, NodeStatus status) {
             around =
                     DataDirLock.mountPoint(DataDirectory.OBSERVED).filter(DaemonSockets::hasDaemon);
         }
-        return around.isPresent() ? Optional.of(at(around.get())) : only(candidates());
+        return around.isPresent() ? Optional.of(at(around.get())) : only(candidates(points()));
     }
 
-    /** The mounts that can be a default. A demo's are none, even if only one is left. */
-    private static All candidates() throws UserException {
-        List<Path> points = points();
+    /** The mounts that can be the default. A demo's mounts never are, even if only one is left. */
+    private static All candidates(List<Path> points) throws UserException {
         List<Path> others = points.stream().filter(point -> !isOfDemo(point)).toList();
         if (others.isEmpty() && !points.isEmpty() && !hasOwnNode()) {
             throw ambiguity(points);
@@ -131,7 +130,7 @@ public record LiveMount(Path point, NodeStatus status) {
         if (points.size() == 1 && !isOfDemo(points.get(0))) {
             return points.get(0);
         }
-        All mounts = candidates();
+        All mounts = candidates(points);
         Optional<LiveMount> only = only(mounts);
         if (!mounts.dead().isEmpty()) {
             throw ambiguity(points);

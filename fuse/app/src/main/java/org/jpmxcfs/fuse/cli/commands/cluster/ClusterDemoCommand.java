@@ -60,7 +60,7 @@ final class ClusterDemoCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        if (!"root".equals(System.getProperty("user.name"))) {
+        if (!MountPoints.IS_ROOT) {
             throw new UserException("the demo mounts file systems; run the command as root");
         }
         DemoDirectory demo =
