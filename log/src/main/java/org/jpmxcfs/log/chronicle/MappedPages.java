@@ -18,6 +18,7 @@ import net.openhft.posix.PosixAPI;
  */
 final class MappedPages {
     // <linux/mman.h>
+    private static final int RANDOM = 1;
     private static final int DONT_NEED = 4;
 
     /** Like a store into each page, but a failure is an error, not a signal. From Linux 5.14 on. */
@@ -29,6 +30,7 @@ final class MappedPages {
     private long preparedTo;
     private long recentBytes;
     private long releasedTo;
+    private BytesStore<?, ?> advisedChunk; // null before the first
 
     // --- preparing ------------------------------------------------------------------------------
 
@@ -51,6 +53,20 @@ final class MappedPages {
         long inPage = address % OS.pageSize();
         advise(address - inPage, to - position + inPage, POPULATE_WRITE);
         preparedTo = to;
+    }
+
+    /**
+     * Disables readahead for the chunk that is mapped now. After one store into an evicted page,
+     * the kernel would read the rest of the segment into large folios, and each sync would write a
+     * whole folio (findings/readahead-enlarges-syncs-of-a-mapping.sh).
+     */
+    @SuppressWarnings("ReferenceEquality") // equals would compare the contents
+    void disableReadahead(Bytes<?> mapped) {
+        BytesStore<?, ?> chunk = mapped.bytesStore();
+        if (chunk != advisedChunk) { // Chronicle may map the same part of the file again
+            advisedChunk = chunk;
+            advise(chunk.addressForRead(chunk.start()), chunk.capacity() - chunk.start(), RANDOM);
+        }
     }
 
     // --- releasing ------------------------------------------------------------------------------

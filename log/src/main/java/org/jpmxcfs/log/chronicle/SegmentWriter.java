@@ -225,6 +225,7 @@ final class SegmentWriter {
         Bytes<?> bytes = appender.wire().bytes();
         position = bytes.writePosition();
         positionAddress = bytes.addressForRead(position);
+        pages.disableReadahead(bytes);
         pages.releaseFilled(bytes, position);
     }
 

@@ -13,10 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.MappedBytes;
 import net.openhft.chronicle.core.OS;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,17 +111,52 @@ class MappedPagesTest {
         }
     }
 
+    @Test
+    void shouldDisableReadaheadForEachChunkOfEachSegment() throws IOException {
+        Assumptions.assumeFalse(
+                DiskSpace.isCopyOnWrite(directory), "segments are not mapped on this file system");
+        Path segments = directory.resolve("journal");
+        JournalConfig config = JournalConfig.of(segments, "boot");
+        ManualClock clock = new ManualClock();
+        Mutation mebibyte = new Mutation.Write(Location.of("a"), 0, new byte[1 << 20]);
+        try (ChronicleJournal journal = ChronicleJournal.open(config, clock)) {
+            // when a segment with one chunk is followed by one with two
+            journal.append(new Entry(1, 0, 0, 0, 0, mebibyte));
+            clock.advance(config.segmentMillis());
+            for (int index = 2; index <= 12; index++) {
+                journal.append(new Entry(index, 0, 0, 0, 0, mebibyte));
+            }
+
+            // then each writable mapping has the flag for random reads
+            Path name = JournalDirectory.list(segments).get(1).getFileName();
+            Path mapped = segments.resolve(JournalDirectory.QUEUE).resolve(name);
+            List<String> writable =
+                    fieldOfMappings(mapped, "VmFlags:").stream()
+                            .filter(flags -> flags.contains(" wr "))
+                            .toList();
+            assertTrue(writable.size() >= 2, writable::toString);
+            writable.forEach(flags -> assertTrue(flags.contains(" rr "), flags));
+        }
+    }
+
     /** What the kernel counts as memory of this process, of all mappings of a file. */
     private static long residentBytes(Path file) throws IOException {
-        long kib = 0;
+        return fieldOfMappings(file, "Rss:").stream()
+                .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) << 10)
+                .sum();
+    }
+
+    /** The line of a field in smaps, for each mapping of a file. */
+    private static List<String> fieldOfMappings(Path file, String field) throws IOException {
+        List<String> found = new ArrayList<>();
         boolean isFile = false;
         for (String line : Files.readAllLines(Path.of("/proc/self/smaps"))) {
             if (line.matches("[0-9a-f]+-[0-9a-f]+ .*")) {
-                isFile = line.endsWith(file.toString());
-            } else if (isFile && line.startsWith("Rss:")) {
-                kib += Long.parseLong(line.replaceAll("[^0-9]", ""));
+                isFile = line.contains(file.toString());
+            } else if (isFile && line.startsWith(field)) {
+                found.add(line);
             }
         }
-        return kib << 10;
+        return found;
     }
 }
