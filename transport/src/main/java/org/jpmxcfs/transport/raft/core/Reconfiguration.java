@@ -85,9 +85,8 @@ final class Reconfiguration {
 
     /** Removes a member that is not wanted, unless that would leave no majority that lives. */
     private List<Member> withoutOne(List<Member> members, long nowNanos) {
-        boolean isLeaving =
-                members.stream()
-                        .noneMatch(m -> m.id() == termState.self() && wantedForm(m) != null);
+        Member self = Membership.find(members, termState.self());
+        boolean isLeaving = self == null || wantedForm(self) == null;
         for (Member member : members) {
             if (wantedForm(member) == null) {
                 List<Member> next = replaced(members, member, null);
