@@ -197,6 +197,17 @@ final class Leader {
         return peer == null ? 0 : peer.matchIndex;
     }
 
+    /**
+     * The index up to which all peers have the entries; the last one if this node does not lead.
+     */
+    long replicatedIndex() {
+        long index = log.lastIndex();
+        for (Progress peer : peers.values()) {
+            index = Math.min(index, peer.matchIndex);
+        }
+        return index;
+    }
+
     private void scheduleNotice(long nowNanos) {
         if (!isNoticePending) {
             isNoticePending = true;

@@ -17,6 +17,12 @@ public final class Log {
     /** Term of an entry that the journal does not hold. */
     static final long UNKNOWN = -1;
 
+    /**
+     * Delivered entries that stay in memory, in case this node becomes the leader. More would
+     * outlive young garbage collections, and then cause full ones.
+     */
+    static final int DELIVERED_TAIL_COUNT_MAX = 256;
+
     private static final int DELIVERY_COUNT_MAX = 512;
 
     private final Source source;
@@ -171,9 +177,15 @@ public final class Log {
         step.truncateFrom = index;
     }
 
-    /** Frees memory: everything appended so far is in the journal. */
-    void trim() {
-        while (tailBytes > tailBytesMax && tail.size() > 1) {
+    /**
+     * Frees memory: everything appended so far is in the journal.
+     *
+     * @param replicatedIndex entries after it are still needed for a peer, and stay if they fit
+     */
+    void trim(long replicatedIndex) {
+        long countMax =
+                lastIndex - Math.min(replicatedIndex, deliveredIndex - DELIVERED_TAIL_COUNT_MAX);
+        while (tail.size() > countMax || (tailBytes > tailBytesMax && tail.size() > 1)) {
             tailBytes -= Weight.of(tail.pollFirstEntry().getValue());
         }
     }

@@ -90,7 +90,7 @@ public final class Replica {
         if (submissions.count() > 0 && !holdsWithoutPauses(contactLease())) {
             submissions.abandon(step); // before the input can renew the lease
         }
-        log.trim();
+        log.trim(leader.replicatedIndex());
         recoveryDoubt.expire(step);
         handle(input, step);
         if (leader.isActive() && !termState.isLeader()) {

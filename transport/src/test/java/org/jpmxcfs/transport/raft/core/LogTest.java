@@ -127,11 +127,32 @@ class LogTest {
         assertEquals(1, log.entries(1, 1, ALL).size());
 
         // when
-        log.trim();
+        log.trim(0);
 
         // then
         assertEquals(List.of(1L), terms(log.entries(1, ALL, ALL)));
         assertEquals(List.of(2L, 2L), terms(log.entries(2, ALL, ALL)));
+    }
+
+    @Test
+    void shouldKeepAllUndeliveredEntriesInMemoryButFewDeliveredOnes() {
+        // given many entries, which the disk shows with another term
+        Log log = new Log(recovery(), disk, RaftSettings.defaults());
+        for (int index = 1; index <= 3 * Log.DELIVERED_TAIL_COUNT_MAX; index++) {
+            log.append(entry(index, 2), new Step(0));
+            onDisk.add(entry(index, 1));
+        }
+
+        // when one more is delivered than may stay
+        log.commit(Log.DELIVERED_TAIL_COUNT_MAX + 1);
+        assertEquals(log.committedIndex(), log.takeUndelivered().size());
+
+        // then the first stays only while a peer lacks it
+        log.trim(0);
+        assertEquals(List.of(2L), terms(log.entries(1, ALL, 1)));
+        log.trim(log.lastIndex());
+        assertEquals(List.of(1L), terms(log.entries(1, ALL, ALL)));
+        assertEquals(List.of(2L), terms(log.entries(2, ALL, 1)));
     }
 
     @Test
