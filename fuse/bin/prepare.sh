@@ -264,7 +264,8 @@ build() {
 prepare() {
     install_missing "$@"
     find_java javac || die "no Java 17 or newer was found after the installation: set JAVA_HOME"
-    [[ ${1:-} == test ]] || ! build_is_old || build
+    # Maven sets JPMXCFS_BUILT when it runs the program that it has just built.
+    [[ ${1:-} == test || -n ${JPMXCFS_BUILT:-} ]] || ! build_is_old || build
 }
 
 # --- commands of a checkout ---------------------------------------------------------------------

@@ -72,6 +72,9 @@
             </goals>
             <configuration>
               <executable>${fuse.dir}/bin/jpmxcfs</executable>
+              <environmentVariables>
+                <JPMXCFS_BUILT>true</JPMXCFS_BUILT>
+              </environmentVariables>
               <arguments>
                 <argument>--make-class-archive</argument>
                 <argument>--local</argument>
