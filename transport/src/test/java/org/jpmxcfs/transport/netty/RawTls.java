@@ -98,7 +98,7 @@ final class RawTls {
 
     private static KeyManager[] keys(LinkIdentity identity)
             throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        KeyStore store = KeyStore.getInstance("JKS"); // PKCS12 would stretch the empty password
         store.load(null, null);
         store.setKeyEntry(
                 "node",
