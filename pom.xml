@@ -67,6 +67,8 @@
     <it.excluded>long</it.excluded>
     <!-- Tags of unit tests that do not run. `fuse/bin/jpmxcfs test` sets it to "slow". -->
     <test.excluded/>
+    <!-- JVMs for a module's unit tests. Slow tests often wait; without them, a third JVM's warm-up is a waste. -->
+    <test.forks>3</test.forks>
     <!-- What a warning of the compiler does. -->
     <warnings.end>-Werror</warnings.end>
   </properties>
@@ -411,8 +413,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- Half of the time the tests wait: for time-outs, processes or the disk. -->
-            <forkCount>4</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <excludedGroups>${test.excluded}</excludedGroups>
             <!-- The same order everywhere. It begins the classes that wait longest early, beside those that compute. -->
             <runOrder>reversealphabetical</runOrder>

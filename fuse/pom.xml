@@ -48,13 +48,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Two modules are tested at a time. -->
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>3</forkCount>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 

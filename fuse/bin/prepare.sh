@@ -341,8 +341,10 @@ choose_tests() {
         esac
     done
     # The tag of JUnit on each test that mounts and belongs to the short suite; a tenth of the simulated clusters.
-    [[ $tests == whole ]] ||
-        for_maven=(-Dit.groups=short "${slow[@]}" -Dsimulation.seeds=100 -Dspotless.check.skip "${for_maven[@]}")
+    [[ $tests == whole ]] || for_maven=(
+        -Dit.groups=short "${slow[@]}" -Dtest.forks=2 -Dsimulation.seeds=100 -D{spotless.check,cyclonedx}.skip
+        "${for_maven[@]}"
+    )
 }
 
 # Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it, and it

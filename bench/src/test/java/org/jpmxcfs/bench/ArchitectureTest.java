@@ -42,6 +42,7 @@ import org.jpmxcfs.fuse.proxmox.Typos;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,7 @@ import picocli.CommandLine.Parameters;
  * Checks the dependencies between modules and packages, as docs/internals/architecture.md describes
  * them, and that each technology is used in one package only.
  */
+@Tag("slow")
 class ArchitectureTest {
     private static final JavaClasses CLASSES =
             new ClassFileImporter()

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.log.FuzzTarget;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A search whose seeds are refused at the first check would find nothing, and seem a success. */
+@Tag("slow")
 class ParserTest {
     @ParameterizedTest
     @EnumSource

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * #shouldKeepWhatOnceWasBroken}.
  */
 @Tag("computing")
+@Tag("slow")
 class SimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 250);
     private static final long FIRST = Long.getLong("simulation.first", TestSeed.get());
@@ -30,7 +31,6 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRideThroughShortStallsAndGiveUpQuorumInLongOnes() {
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SHORT_STALLS);
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.LONG_STALL);

@@ -687,6 +687,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadTheEntriesIfAFileIsMissingOrDamaged() throws IOException {
         // given
         write(new Random(7), 1_500);

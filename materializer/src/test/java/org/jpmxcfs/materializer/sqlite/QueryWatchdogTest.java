@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QueryWatchdogTest {
@@ -29,6 +30,7 @@ class QueryWatchdogTest {
 
     /** The delivery waits until a second watchdog, which counts all time, has given up. */
     @Test
+    @Tag("slow")
     void shouldNotCountTheWaitOfADelivery() throws IOException {
         CompletableFuture<String> givenUp = new CompletableFuture<>();
         try (QueryWatchdog counting = QueryWatchdog.start(LIMIT, givenUp::complete);

@@ -24,6 +24,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.tree.Changes;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +166,7 @@ class SqliteStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayThatAnotherProcessHoldsItLocked() throws Exception {
         // given
         SqliteStore.open(file()).close();

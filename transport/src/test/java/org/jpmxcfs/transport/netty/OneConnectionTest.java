@@ -32,6 +32,7 @@ class OneConnectionTest {
     private final LinkIdentity second = cluster.identity(2);
 
     @Test
+    @Tag("slow")
     void shouldBeDialledByTheNodeWithTheLowerId() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1), 0, calm(), TestNode::echo);
                 TestNode two = new TestNode(second, 0, calm(), TestNode::echo)) {

@@ -201,6 +201,7 @@ class SilentPeerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBackOffFromAPeerThatRefuses() throws IOException {
         try (LogLines log = new LogLines();
                 TestNode one = new TestNode(cluster.identity(1));

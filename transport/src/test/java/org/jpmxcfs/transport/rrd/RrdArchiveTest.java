@@ -136,6 +136,7 @@ class RrdArchiveTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWriteFilesItselfWhenRrdcachedIsSilent() throws Exception {
         // given: it has the connection and does not answer
         try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

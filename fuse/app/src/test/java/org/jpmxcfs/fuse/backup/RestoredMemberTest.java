@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members of a cluster over TLS, without mounts, that are lost and restored from archives. */
+@Tag("slow")
 class RestoredMemberTest {
     private static final long SILENCE_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -41,7 +42,6 @@ class RestoredMemberTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTakeItsPlaceAgainAndNeverDecideAlone() throws Exception {
         // given three members, and archives of two of them
         Running first = members.found();

@@ -28,6 +28,7 @@ import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.FreePort;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.raft.node.MarkFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -212,6 +213,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSeparateAMemberWithoutFilesOfItsOwn() throws Exception {
         // given
         create("home");
@@ -282,6 +284,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldMakeANewClusterOfASurvivor() throws Exception {
         // given
         create("home");

@@ -11,6 +11,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +107,7 @@ class EmptyAnswersTest {
         "--by=ops@pve --search=interns, false",
         "user.cfg, false"
     })
+    @Tag("slow")
     void shouldSayThatRedactedChangesWereNotSearched(String options, boolean isSaid)
             throws IOException {
         story.later(ClusterStory.VIM).save("user.cfg", Names.ofBytes(RemovedContent.ofSize(80)));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -86,6 +87,7 @@ class GoldenHelpTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldListEveryCommandInTheManual() throws IOException {
         List<String> commands = CommandNames.shown();
         StringBuilder page = new StringBuilder(REFERENCE_HEAD.formatted(COMMON_OPTIONS));
@@ -123,6 +125,7 @@ class GoldenHelpTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveEveryCommandAnExampleAndEveryResultAsJson() {
         List<String> commands = CommandNames.all();
         List<String> withoutJson = new ArrayList<>();

@@ -90,6 +90,7 @@ class HistoryCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveOutWhatAMembersClusterMayStillTakeBack() throws Exception {
         // given
         try (ChronicleJournal journal = openAsMember()) {

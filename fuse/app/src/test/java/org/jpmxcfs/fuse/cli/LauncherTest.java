@@ -138,6 +138,7 @@ class LauncherTest {
 
     @Test
     @NeedsRoot
+    @Tag("slow")
     void shouldStartJavaIfTheDaemonIsStuck() throws Exception {
         Semaphore goOn = new Semaphore(0);
 
@@ -155,6 +156,7 @@ class LauncherTest {
 
     @Test
     @NeedsRoot
+    @Tag("slow")
     void shouldStartJavaAndLeaveNoProcessIfOnlyTheMountIsStuck() throws Exception {
         // given a file whose reader waits until somebody writes
         assertEquals(0, new ProcessBuilder("mkfifo", dir + "/.jpmxcfs").start().waitFor());
@@ -258,6 +260,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStopTheDaemonWhenItDoesNotMountInTime() throws Exception {
         // given
         Path pid = dir.resolve("pid");
@@ -294,6 +297,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStopADaemonWhoseReplayHangsWhateverElseItPrints() throws Exception {
         // given
         java(
@@ -580,8 +584,8 @@ class LauncherTest {
     @Test
     void shouldRunTheWholeSuiteOrANamedTestWhereItIsAsked() throws Exception {
         assertEquals(
-                "short: -Dit.groups=short -Dtest.excluded=slow -Dsimulation.seeds=100"
-                        + " -Dspotless.check.skip -pl log -am",
+                "short: -Dit.groups=short -Dtest.excluded=slow -Dtest.forks=2 -Dsimulation.seeds=100"
+                        + " -Dspotless.check.skip -Dcyclonedx.skip -pl log -am",
                 chosenTests("-pl log -am"));
         assertEquals("whole: -pl log -am", chosenTests("-pl log --all -am"));
         assertTrue(chosenTests("-pl log,fuse -am").contains(" -pl log,fuse/app,fuse/base,"));

@@ -83,6 +83,7 @@ class NodeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBringASingleNodeBack() throws Exception {
         // given
         change(old, GUEST, "memory: 1024");
@@ -116,6 +117,7 @@ class NodeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBringBackChangesThatOnlyTheHistoryArchiveHas() throws Exception {
         change(old, GUEST, "memory: 1024");
         change(old, GUEST, "memory: 2048");

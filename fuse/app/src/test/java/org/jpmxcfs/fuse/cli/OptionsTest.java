@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ class OptionsTest {
         "try --cancel, --json --mount",
         "node restore none.cms --into=none, --key --passphrase-file --yes --json"
     })
+    @Tag("slow")
     void shouldRefuseWhatHasNoEffectBesideAnotherOption(String command, String useful) {
         List<String> words = List.of(command.split(" "));
         String chosen = words.get(words.size() - 1).replaceAll("=.*", "");

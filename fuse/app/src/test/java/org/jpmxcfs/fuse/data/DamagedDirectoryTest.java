@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +155,7 @@ class DamagedDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldServeTheBackupOfARunningNodeAndSupersedeLaterChanges(boolean isCompressed)
             throws IOException {
         // given
@@ -190,6 +192,7 @@ class DamagedDirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeEachOfTwoBackupsThatAreTriedInTurn() throws IOException {
         // given
         Path first = backUpWith("de");

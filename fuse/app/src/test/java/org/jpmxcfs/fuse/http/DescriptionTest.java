@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ class DescriptionTest {
                     /guests       | /guests?node=node1&limit=1
                     /guests/moves | /guests/moves
                     """)
+    @Tag("slow")
     void shouldAnswerAsDescribed(String path, String question) throws Exception {
         JsonNode answer = client.json(question);
 

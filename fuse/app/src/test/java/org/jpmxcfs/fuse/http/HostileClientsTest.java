@@ -59,6 +59,7 @@ class HostileClientsTest {
                 " folded: b|",
                 "X\u0001: a|"
             })
+    @Tag("slow")
     void shouldRejectAmbiguousRequests(String headers) throws Exception {
         String answers =
                 node.raw(

@@ -11,6 +11,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,7 @@ class HttpSemanticsTest {
                     DELETE  | /api/v1/restore  | POST
                     PUT     | /api/v1/session  | GET, HEAD, POST, DELETE
                     """)
+    @Tag("slow")
     void shouldNameTheMethodsThatAPathSupports(String method, String path, String allowed)
             throws Exception {
         HttpResponse<String> answer = program.send(method, path, "");

@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.machine.KeptFiles;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ class ClusterChangesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeTheSameTreeAfterANodeHasLeftAndComeBack() throws Exception {
         // given a node that serves alone, and a cluster without it
         Path alone = dir.resolve("alone");

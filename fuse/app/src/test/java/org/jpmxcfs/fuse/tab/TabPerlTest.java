@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -282,6 +283,7 @@ class TabPerlTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveUpOnADaemonThatIsMissingFrozenOrDead() throws IOException {
         String missing = call("changes");
         String frozen;

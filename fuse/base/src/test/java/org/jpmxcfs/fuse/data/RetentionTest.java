@@ -117,6 +117,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotReplaceTheBaseWhileAnotherThreadDoes() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -152,6 +153,7 @@ class RetentionTest {
 
     /** In a cluster another node may need them still; until it does not, there is no more to do. */
     @Test
+    @Tag("slow")
     void shouldNotTryAgainAtOnceWhereEntriesAreStillNeeded() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -198,6 +200,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldDropNothingThatTheDatabaseDoesNotHold() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -210,6 +213,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWaitForAReaderInAnotherProcess() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given

@@ -9,6 +9,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class DaemonWaitTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGetTheLateAnswerOfABusyDaemon() throws IOException {
         Path socket = start("1 while time < $^T + 3; print 'a'; <STDIN>");
 

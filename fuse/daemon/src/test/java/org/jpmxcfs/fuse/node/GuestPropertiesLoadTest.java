@@ -23,12 +23,14 @@ import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.ipc.RecordingSequencer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What the web interface asks for at each refresh: a property of all guests of a large cluster. It
  * must cost less than to look at each byte of the configurations once.
  */
+@Tag("slow")
 class GuestPropertiesLoadTest {
     private static final int GUESTS = 5_000;
     private static final int FIRST_GUEST = 100;

@@ -82,6 +82,7 @@ class HistorySupervisorTest {
         "kill -9 $$, was terminated by signal 9",
         "echo text instead of a message; exec sleep 600, was killed"
     })
+    @Tag("slow")
     void shouldSayHowAProcessHasFailedAndRefuseRequests(String script, String expected) {
         supervise(script, keeping(NEVER, NEVER, NEVER), NEVER);
 
@@ -156,6 +157,7 @@ class HistorySupervisorTest {
                 IDLE + ",'alert':{'kinds':[],'pending':true,'trouble':''}",
                 IDLE + ",'alert':{'kinds':[],'pending':false,'trouble':'no sendmail'}"
             })
+    @Tag("slow")
     void shouldKeepAProcessThatHasSomethingToFinish(String fields) {
         supervise(answering(fields), BRIEF, Duration.ZERO);
         hasWork.set(true);

@@ -149,6 +149,7 @@ class TrialWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReturnToThePreviousConfigWithoutQuorum() throws IOException {
         // given
         useNewConfigWithoutQuorum();

@@ -26,7 +26,6 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -58,7 +57,6 @@ class HistoryIT {
     }
 
     @Test
-    @Tag("short")
     void shouldTellAndBringBackAGuestThatMovedAndWasDeleted() throws Exception {
         // given
         Path guest = daemon.mount(config);

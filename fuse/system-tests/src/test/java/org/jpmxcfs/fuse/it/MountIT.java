@@ -85,7 +85,6 @@ class MountIT {
     }
 
     @Test
-    @Tag("short")
     void shouldStopCleanlyOnSigtermAndReplayNothingAtTheNextStart() throws Exception {
         // given
         daemon = newDaemon();
@@ -258,7 +257,6 @@ class MountIT {
     }
 
     @Test
-    @Tag("short")
     void shouldShowChangesInBuiltInFilesAtOnce() throws Exception {
         // given
         daemon = runningDaemon();

@@ -214,6 +214,7 @@ class QbServerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerFiftyClientsAtOnce() throws Exception {
         // given
         view.with("f", "content");
@@ -390,6 +391,7 @@ class QbServerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndWaitingClientsWhenServerRestarts() throws Exception {
         // given
         ExecutorService threads = Executors.newCachedThreadPool();

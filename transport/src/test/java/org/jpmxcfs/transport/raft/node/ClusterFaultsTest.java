@@ -86,6 +86,7 @@ class ClusterFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndTheWaitOfAMoveWhoseTargetIsGivenUpMeanwhile() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             int silentId = 9;
@@ -168,6 +169,7 @@ class ClusterFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void shouldTakePartAgainWhenThereIsSpaceAgain(boolean leads) throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             TestNode full = leads ? cluster.leader() : cluster.follower();
@@ -198,6 +200,7 @@ class ClusterFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void shouldDropEntriesForAWriteThatFindsTheDiskFull(boolean leads) throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 2)) {
             TestNode full = leads ? cluster.leader() : cluster.follower();
@@ -212,6 +215,7 @@ class ClusterFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void shouldDropEntriesAfterAFullDiskHasEndedTheReplica(boolean leads) throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 2)) {
             TestNode full = leads ? cluster.leader() : cluster.follower();
@@ -307,6 +311,7 @@ class ClusterFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldMakeNoSecondReplicaAfterARestartWithAFullDisk() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 1)) {
             // given

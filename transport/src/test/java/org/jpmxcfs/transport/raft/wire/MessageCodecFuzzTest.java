@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random messages there and back, and random bytes. {@code -Dseed=S} repeats a run. */
+@Tag("slow")
 class MessageCodecFuzzTest {
     private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 20_000;
@@ -54,7 +55,6 @@ class MessageCodecFuzzTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRefuseEveryChangedByte() {
         for (int round = 0; round < 200; round++) {
             byte[] bytes = encode(message());
@@ -70,7 +70,6 @@ class MessageCodecFuzzTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldGiveMessageOrRefusalForAnyBytesWithRightChecksum() {
         int refused = 0;
         for (int round = 0; round < ROUNDS; round++) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.materializer.sqlite.PeerDatabase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ class ObserveCommandTest {
     @TempDir private Path directory;
 
     @Test
+    @Tag("slow")
     void shouldStopAfterTheGivenTimeAndKeepTheHistory() throws Exception {
         // given
         Path database = directory.resolve("config.db");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members get other addresses. Each was made with one address, and listens only there. */
+@Tag("slow")
 class NewAddressesTest {
     private static final String FIRST = "127.0.0.1";
     private static final String SECOND = "127.0.0.2";
@@ -73,7 +74,6 @@ class NewAddressesTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldChangeNothingIfAMemberIsNotReachedAtItsNewAddress() throws Exception {
         int port = nodes.get(1).stored.identity().port();
         try (ServerSocket other = new ServerSocket(port, 0, InetAddress.getByName(SECOND))) {
@@ -92,7 +92,6 @@ class NewAddressesTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRestoreTheQuorumFromTheNodeWithTheShortestJournal() throws Exception {
         // given four nodes that look for each other where none is, the first with a short journal
         grow();

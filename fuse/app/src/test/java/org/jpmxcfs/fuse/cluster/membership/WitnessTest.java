@@ -10,9 +10,11 @@ import org.jpmxcfs.fuse.cluster.membership.TestMembers.Running;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class WitnessTest {
     private static final String QUORUM_LOSS = "node1 would be one of two nodes";
 

@@ -98,6 +98,7 @@ class ObservedNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotCopyALogLineAgainThatWasRedacted() throws Exception {
         // given
         String line =
@@ -349,6 +350,7 @@ class ObservedNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayWhyPmxcfsTakesNoChangesAndThatItMovesOnUnnoticed() throws Exception {
         observer.close();
         begin(FAST_CLOCK);
@@ -373,6 +375,7 @@ class ObservedNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCatchUpWhenOnlyTheMountShowsThatPmxcfsHasMovedOn() throws Exception {
         // given
         observer.close();

@@ -105,6 +105,7 @@ class ClusterTracesTest {
 
     /** Otherwise its next start would look for the cluster, and be read-only without it. */
     @Test
+    @Tag("slow")
     void shouldStayAloneWhenAllFilesAreRestored() throws IOException {
         // given
         DataDirectory data = StoppedMachine.data(machine);

@@ -186,6 +186,7 @@ class NodeSeparationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotEndAChangeOfTheEngineByADryRun() throws IOException {
         // given
         StoppedMachine.write(machine, Map.of(Tree.SEAL, "{}"));
@@ -208,6 +209,7 @@ class NodeSeparationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseWhatWouldHarmGuests() throws IOException {
         // given
         StoppedMachine.write(

@@ -27,6 +27,7 @@ import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * that its node knew then, or a line of a node's access log, or the user that the daemon found for
  * a range of lines. Locks, states of services, keys and most requests that only read are left out.
  */
+@Tag("slow")
 class ProxmoxDayTest {
 
     private static final JsonMapper JSON = JsonMapper.builder().build();

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.util.UserException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,7 @@ class TokenTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseAnythingElseInOneLine() {
         // given
         long seed = TestSeed.get();

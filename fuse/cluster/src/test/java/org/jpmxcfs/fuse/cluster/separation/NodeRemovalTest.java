@@ -98,6 +98,7 @@ class NodeRemovalTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameTheCommandThatTakesAWitnessOut() throws Exception {
         Member pi = new Member(3, "pi", "10.0.0.3", 5410, true, Member.Kind.WITNESS);
         String next = new String(conf.withNode(pi).toBytes());

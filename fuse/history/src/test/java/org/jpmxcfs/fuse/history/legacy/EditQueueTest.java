@@ -9,8 +9,10 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.PathChange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class EditQueueTest {
     private static final Author WORKER = new Author(0, Author.NO_LOGIN, 7, "pvedaemon worke");
 

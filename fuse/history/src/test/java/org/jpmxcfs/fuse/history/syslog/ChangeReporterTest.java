@@ -87,6 +87,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportChangesThatReuseTheIndexesOfLostEntries() throws IOException {
         long lost = node.lastIndex() + 10;
         Files.write(
@@ -103,6 +104,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportWhatCameBeforeItStops() throws IOException {
         try (LogServer server = LogServer.at(socket)) {
             start();
@@ -153,6 +155,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameTheMarksOfAChange() throws IOException {
         start();
 
@@ -199,6 +202,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveChangesOfOtherNodesToThem() throws IOException {
         // given
         node.write("corosync.conf", MEMBERS);
@@ -216,6 +220,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportChangesOfNodesThatDoNotReportThemselves() throws IOException {
         // given
         isForAllNodes = true;
@@ -233,6 +238,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayWhichEntriesTheJournalHasLost() throws IOException {
         // given
         start();
@@ -281,6 +287,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeginWithNewChangesIfItsFileIsDamaged() throws IOException {
         Files.writeString(node.data().syslogPosition(), "\0\0\0");
         start();
@@ -291,6 +298,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldContinueFromTheFileOfTheLastRelease() throws IOException {
         String released = "%s                   1\n".formatted(node.journal.id());
         Files.writeString(node.data().syslogPosition(), released);

@@ -306,6 +306,7 @@ class HandEditTest {
         "exit 0, true",
         "echo hotplug problem; exit 2, false"
     })
+    @Tag("slow")
     void shouldWriteWhatTheApiCannotExpress(String answer, boolean isWritten) throws IOException {
         long typo = bench.edit(VM, "memroy: 512\n" + ORIGINAL);
         bench.answerByScript(

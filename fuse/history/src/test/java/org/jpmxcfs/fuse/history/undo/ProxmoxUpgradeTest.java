@@ -11,6 +11,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,7 @@ class ProxmoxUpgradeTest {
                 JOBS + ";" + NIGHT + POLICY + ";" + NIGHT + "; job night; the notification policy",
                 GROUPS + "; group: near~ nodes a~; ''; ha-group near; HA groups"
             })
+    @Tag("slow")
     void shouldBringBackWhatIsRetiredOnlyByForce(
             String path, String before, String after, String object, String retired)
             throws IOException {

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +124,7 @@ class RejectedSelectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
+    @Tag("slow")
     void shouldBringBackAReplacedGuestAsTheSameOne(String node) throws IOException {
         long storage =
                 bench.save(

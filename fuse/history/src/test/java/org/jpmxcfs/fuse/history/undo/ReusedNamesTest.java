@@ -79,6 +79,7 @@ class ReusedNamesTest {
                     virtual-guest/cpu-models.conf | cpu-model: old | nodes/a/qemu-server/103.conf \
                         | cpu: custom-old | cpu: host | cpu-model old
                     """)
+    @Tag("slow")
     void shouldUseALaterObjectOnlyIfForced(
             String file, String definition, String path, String before, String after, String name)
             throws IOException {

@@ -15,6 +15,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ class StateUndoTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pvecm", "openssl"})
+    @Tag("slow")
     void shouldUndoAMistakeWithACertificateButNotItsRenewal(String renewer) throws IOException {
         bench.save(by(renewer), CA, "first\n");
         bench.save("datacenter.cfg", "keyboard: fr\n");

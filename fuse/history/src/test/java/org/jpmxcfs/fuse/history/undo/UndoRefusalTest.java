@@ -202,6 +202,7 @@ class UndoRefusalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n[PENDING]\n"})
+    @Tag("slow")
     void shouldNotReactivateAMacAddressOfASnapshotThatAnotherGuestUses(String section)
             throws IOException {
         String card = "net0: virtio=BC:24:11:00:00:01\n";
@@ -219,6 +220,7 @@ class UndoRefusalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "vnet: old\n\n"})
+    @Tag("slow")
     void shouldNotRemoveAVnetThatAGuestIsConnectedTo(String others) throws IOException {
         bench.files().makeDirectory("sdn");
         if (!others.isEmpty()) {
@@ -235,6 +237,7 @@ class UndoRefusalTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"12 2 - 3", "12 2 32 3", "213 23 2 24"})
+    @Tag("slow")
     void shouldNotTakeANewRuleForTheEditedNeighbourOfOneThatReturns(String versions)
             throws IOException {
         assertContains("was set again", bench.refusal(saveRules(versions).get(1)));
@@ -242,6 +245,7 @@ class UndoRefusalTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"12 2 3, 13", "12 2 - 2 3, 13", "213 23 3 43, 413"})
+    @Tag("slow")
     void shouldReturnARuleWhosePlaceIsCertain(String versions, String result) throws IOException {
         bench.undo(saveRules(versions).get(1));
 

@@ -13,6 +13,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class BusyFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"shell", "rename", "editor", "own temporary file", "unknown author"})
+    @Tag("slow")
     void shouldShowAValueThatWasSetForAMoment(String how) throws IOException {
         for (String text : List.of(OFF, ON)) {
             switch (how) {

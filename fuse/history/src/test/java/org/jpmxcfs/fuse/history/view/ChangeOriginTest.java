@@ -11,6 +11,7 @@ import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class ChangeOriginTest {
                 "8G|80G|scsi0 resized 8G -> 80G|scsi0 size 8G -> 80G",
                 "8G|8G;parent: s1;vmgenid: 2|rolled back to snapshot s1|vmgenid set to 2"
             })
+    @Tag("slow")
     void shouldCallAnOperationByAnotherProgramAnEdit(
             String part, String replacement, String operation, String edit) throws IOException {
         String edited = WHOLE.replace(part.replace(';', '\n'), replacement.replace(';', '\n'));

@@ -23,6 +23,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -96,6 +97,7 @@ class ReleasedDataTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepTheUsersOfChanges() throws IOException {
         try (HistoryView view = HistoryView.ofStopped(data, ProgressListener.NONE)) {
             assertEquals(
@@ -108,6 +110,7 @@ class ReleasedDataTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldUndoTheLastRecordedChange() throws IOException {
         String path = hasApiUsers() ? "datacenter.cfg" : "storage.cfg";
         try (HistoryView view = HistoryView.ofStopped(data, ProgressListener.NONE);

@@ -32,6 +32,7 @@ import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,6 +129,7 @@ class RepairedJournalTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldUndoOnlyChangesWhoseEarlierContentIsKnown() throws IOException {
         bridge(lost);
 

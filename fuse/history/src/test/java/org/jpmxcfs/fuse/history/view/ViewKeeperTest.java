@@ -113,6 +113,7 @@ class ViewKeeperTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRebuildAfterARedactionWithoutAReaderOrAChange() throws IOException {
         keeper.close();
         keeper = newKeeper();

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.proxmox.author.RequestMatching.Step;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers.Mark;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Author;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>As in Proxmox, a request keeps the lock between its saves. No request that succeeds is logged
  * more than a second after its save: what can happen otherwise is in the manual.
  */
+@Tag("slow")
 class RequestMatchingTest {
     private static final int ROUNDS = Integer.getInteger("authors.rounds", 1);
     private static final long LOOK_MILLIS = 100;

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the findings with what Proxmox's own parsers made of the same forms. */
@@ -35,6 +36,7 @@ class DroppedLinesTest {
             """;
 
     @Test
+    @Tag("slow")
     void shouldNameEachFirewallLineThatProxmoxIgnoresAndNoOther() throws IOException {
         Prerequisites.require(Files.exists(Path.of("/etc/protocols")), "the package netbase");
         List<String> wrong = new ArrayList<>();

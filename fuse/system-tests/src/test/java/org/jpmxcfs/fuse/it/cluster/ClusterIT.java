@@ -39,7 +39,6 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -70,7 +69,6 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("short")
     void shouldHoldTheSameTreeOnAllNodesWhereverIsWritten() throws IOException {
         // when
         for (Member member : cluster.members()) {
@@ -315,7 +313,6 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("short")
     void shouldHandOverWhenTheLeaderIsStopped() throws Exception {
         // given
         Member leader = cluster.awaitLeader();

@@ -26,6 +26,7 @@ import org.jpmxcfs.materializer.history.LateAuthor.Source;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -158,6 +159,7 @@ class ClaimLedgerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLimitTheRateOfLargeReportsAndSendTheLastOne() throws Exception {
         // given a full report
         Location file = Location.of("busy.cfg");
@@ -235,6 +237,7 @@ class ClaimLedgerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepItsClaimsAcrossARestartAndPublishThemAgainIfTheyAreLost() throws Exception {
         // given
         StatusEntries entries = new StatusEntries("node1", () -> 0);

@@ -68,6 +68,7 @@ class MixedVersionsTest {
 
     @ParameterizedTest
     @CsvSource({"NEW, jp, true", "NEW, pj, true", "OLD, jp, true", "OLD, pj, false"})
+    @Tag("slow")
     void shouldTakeTheLowestNodesResultOfARefusedRename(Rules rules, String layout, boolean isKept)
             throws Exception {
         start(rules, layout);

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -184,6 +185,7 @@ class PullAndApplyTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFollowEditsThatWereAppliedWithoutACommit() throws IOException {
         for (String text : List.of("xx\n", "yy\n", "de\n", "zz\n")) {
             clone.write(FILE, text);
@@ -356,6 +358,7 @@ class PullAndApplyTest {
 
     /** That version committed secrets, and noted applies in a reference of its own. */
     @Test
+    @Tag("slow")
     void shouldGoOnInACheckoutOfTheLastVersion() throws IOException {
         save(REALMS, "openid: a\n\tclient-key KeyA\n");
         clone.pullUnmasked(REALMS);
