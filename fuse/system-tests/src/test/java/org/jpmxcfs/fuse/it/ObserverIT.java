@@ -325,6 +325,11 @@ class ObserverIT {
         String token =
                 machine.jpmxcfs("web", "token", "add", "test").lines().findFirst().orElseThrow();
         Until.holds("the token", () -> machine.jpmxcfs("history", "--all").contains("token"));
+        Until.holds(
+                "the web UI listens",
+                () ->
+                        machine.run("curl", "--silent", "--head", "http://127.0.0.1:5411/").status()
+                                == 0);
         String body = "{\"path\":\"storage.cfg\",\"at\":\"1\"}";
 
         // when
