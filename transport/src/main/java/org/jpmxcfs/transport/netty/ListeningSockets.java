@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -28,11 +29,15 @@ final class ListeningSockets {
     /** An interface may get its address long after the start of this node. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** Interval at which the address of a host name is checked. */
+    private static final long NAME_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final HostNames names;
     private final ServerBootstrap bootstrap;
     private final Alarm retry;
     private final InetSocketAddress first;
     private final Map<InetAddress, Channel> sockets = new HashMap<>();
-    private Set<InetAddress> wanted;
+    private Set<String> wanted; // IP addresses and host names
     private boolean isClosed;
 
     /**
@@ -40,9 +45,14 @@ final class ListeningSockets {
      *
      * @throws IOException if the address cannot be used; the message is one line
      */
-    ListeningSockets(EventLoop loop, InetSocketAddress address, Consumer<SocketChannel> accept)
+    ListeningSockets(
+            EventLoop loop,
+            InetSocketAddress address,
+            HostNames names,
+            Consumer<SocketChannel> accept)
             throws IOException {
-        retry = new Alarm(loop, this::bindMissing);
+        this.names = names;
+        retry = new Alarm(loop, this::update);
         bootstrap =
                 new ServerBootstrap()
                         .group(loop)
@@ -64,7 +74,7 @@ final class ListeningSockets {
         }
         first = (InetSocketAddress) bound.channel().localAddress();
         sockets.put(first.getAddress(), bound.channel());
-        wanted = Set.of(first.getAddress());
+        wanted = Set.of(first.getAddress().getHostAddress());
         LOG.info("listening for other nodes on {}", LinkText.address(first));
     }
 
@@ -73,23 +83,29 @@ final class ListeningSockets {
         return first;
     }
 
-    /** Listens on these addresses and no others, unless it listens on all. Connections stay. */
-    void listenOn(Set<InetAddress> addresses) {
+    /** Listens on these hosts and no others, unless it listens on all. Connections stay. */
+    void listenOn(Set<String> hosts) {
+        wanted = hosts;
+        update();
+    }
+
+    /** Opens and closes sockets, so that they match the present addresses of the wanted hosts. */
+    void update() {
         if (isClosed || first.getAddress().isAnyLocalAddress()) {
             return;
         }
-        wanted = addresses;
+        retry.clear();
+        if (wanted.stream().anyMatch(HostNames::isName)) {
+            retry.set(NAME_NANOS, System.nanoTime());
+        }
+        Set<InetAddress> addresses = new HashSet<>();
+        wanted.forEach(host -> names.resolveNow(host).ifPresent(addresses::add));
         for (InetAddress address : Set.copyOf(sockets.keySet())) {
-            if (!wanted.contains(address)) {
+            if (!addresses.contains(address)) {
                 close(address);
             }
         }
-        bindMissing();
-    }
-
-    private void bindMissing() {
-        retry.clear();
-        for (InetAddress address : wanted) {
+        for (InetAddress address : addresses) {
             if (!sockets.containsKey(address)) {
                 bind(new InetSocketAddress(address, first.getPort()));
             }
@@ -115,7 +131,6 @@ final class ListeningSockets {
     void close() {
         isClosed = true;
         retry.clear();
-        wanted = Set.of();
         Set.copyOf(sockets.keySet()).forEach(this::close);
     }
 

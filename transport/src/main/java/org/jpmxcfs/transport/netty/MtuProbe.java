@@ -56,7 +56,7 @@ final class MtuProbe extends ChannelInboundHandlerAdapter {
     }
 
     private void connect(InetSocketAddress address) {
-        if (stage == Stage.CONNECTING && !address.isUnresolved()) {
+        if (stage == Stage.CONNECTING) {
             channel =
                     new Bootstrap()
                             .group(links.loop)

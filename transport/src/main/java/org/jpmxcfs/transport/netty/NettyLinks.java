@@ -2,10 +2,10 @@ package org.jpmxcfs.transport.netty;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,19 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
-import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.transport.RareWarnings;
 import org.jpmxcfs.transport.raft.node.Alarm;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
@@ -48,7 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class NettyLinks implements Links, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyLinks.class);
     private static final long CLOSE_SECONDS_MAX = 2;
-    private static final int NAMES_MAX = 1024;
 
     /** Limit for simultaneous handshakes: on a busy machine, more would all exceed their time. */
     private static final int SECURING_MAX = 4;
@@ -78,7 +74,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     final FrameCodec codec = new FrameCodec();
     // By key. A deleted one is empty, since members that are not connected must still learn of it.
     final Map<String, byte[]> values = new LinkedHashMap<>();
-    final ExecutorService resolver = DaemonThreads.pool("links-names", 1, NAMES_MAX);
+    final HostNames names = new HostNames(this::onNewAddress);
     final RandomGenerator random = new SplittableRandom();
     final List<PeerConnection> unflushed = new ArrayList<>();
     final Map<Integer, LinkStatus> status = new ConcurrentHashMap<>(); // by node id
@@ -128,7 +124,7 @@ public final class NettyLinks implements Links, AutoCloseable {
         this.nextTick = new Alarm(this.loop, this::tick);
         dateTrouble().ifPresent(LOG::warn);
         try {
-            sockets = new ListeningSockets(this.loop, listen, this::accept);
+            sockets = new ListeningSockets(this.loop, listen, names, this::accept);
         } catch (IOException e) {
             endThreads();
             throw e;
@@ -145,7 +141,24 @@ public final class NettyLinks implements Links, AutoCloseable {
      * not have is used as soon as it has it. Any thread.
      */
     public void listenOn(Set<InetAddress> own) {
+        listenOnHosts(own.stream().map(InetAddress::getHostAddress).collect(Collectors.toSet()));
+    }
+
+    /** As {@link #listenOn}, for IP addresses and host names. It follows a name's address. */
+    public void listenOnHosts(Set<String> own) {
         runOnLoop(() -> sockets.listenOn(own));
+    }
+
+    /**
+     * Keeps the last address of each host name in this file, for a start while the name service is
+     * down. Reads the file; call it before any member is known.
+     */
+    public void keepHostNamesIn(Path file) {
+        names.keepIn(file);
+    }
+
+    private void onNewAddress() {
+        runOnLoop(() -> sockets.update());
     }
 
     /** Why this node's own certificate does not fit its clock, in one line; empty if it does. */
@@ -208,17 +221,8 @@ public final class NettyLinks implements Links, AutoCloseable {
                 detours.getOrDefault(member.id(), List.of()));
     }
 
-    /** A host name is resolved on another thread, because an answer can take seconds. */
     CompletionStage<InetSocketAddress> resolve(LinkAddress to) {
-        boolean isNumeric = NetUtil.createByteArrayFromIpAddressString(to.host()) != null;
-        Executor thread = isNumeric ? Runnable::run : resolver;
-        try {
-            return CompletableFuture.supplyAsync(
-                    () -> new InetSocketAddress(to.host(), to.port()), thread);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    new IOException("too many host name lookups are pending", e));
-        }
+        return names.resolve(to.host()).thenApply(host -> new InetSocketAddress(host, to.port()));
     }
 
     private void drop(PeerLink peerLink) {
@@ -483,7 +487,7 @@ public final class NettyLinks implements Links, AutoCloseable {
 
     private void endThreads() {
         tls.close();
-        resolver.shutdownNow();
+        names.close();
     }
 
     private void runOnLoop(Runnable task) {

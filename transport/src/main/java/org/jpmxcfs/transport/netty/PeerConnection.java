@@ -121,9 +121,6 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                         (address, failure) -> {
                             if (failure != null) {
                                 connection.end(LinkText.describe(failure));
-                            } else if (address.isUnresolved()) {
-                                connection.end(
-                                        "cannot resolve the host name " + address.getHostString());
                             } else if (connection.stage != Stage.ENDED) {
                                 connection.connect(address);
                             }

@@ -73,6 +73,10 @@ final class PeerPath {
             }
         }
         address = next;
+        if (next != null) {
+            // Also where the peer dials first: the name service may be down when this node must.
+            var unused = links.resolve(next);
+        }
         dropsLargePackets = false;
         failures = 0;
         fault = "";

@@ -1,18 +1,123 @@
 package org.jpmxcfs.transport.netty;
 
-import java.io.IOException;
-import org.jpmxcfs.log.model.Member;
-import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** Members whose addresses are host names, while a name service is slow. */
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jpmxcfs.log.model.Member;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members whose addresses are host names, while the name service fails or hangs. */
 class HostNameTest {
+    private static final String NAME = "node2.example";
+    private static final String SAVED = "127.0.0.2 node2.example\n";
+    private static final int UNREACHABLE_PORT = 9;
+
     private final TestCluster cluster = new TestCluster();
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+    @TempDir Path directory;
+
+    @AfterEach
+    void endLookups() {
+        end.complete(null);
+    }
+
+    @Test
+    void shouldDialTheLastAddressWhileLookupsFail() throws IOException {
+        assertLinkedAgainWith(HostNameTest::fail);
+    }
+
+    @Test
+    void shouldDialTheLastAddressWhileLookupsHang() throws IOException {
+        assertLinkedAgainWith(this::hang);
+    }
+
+    private void assertLinkedAgainWith(HostNames.Lookup broken) throws IOException {
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2))) {
+            one.links.names.service = at("127.0.0.1");
+            one.connect(named(two));
+            two.awaitUp(1);
+            one.links.names.service = broken;
+
+            two.connect(new Member[0]);
+            one.awaitDown(2);
+            two.connect(new Member(1, "node1", "127.0.0.1", UNREACHABLE_PORT, true));
+
+            one.awaitUp(2);
+        }
+    }
+
+    @Test
+    void shouldFollowANameToItsNewAddress() throws IOException {
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2), "127.0.0.2")) {
+            one.links.names.service = at("127.0.0.3");
+            one.connect(named(two));
+            Await.until("it has failed", () -> !one.links.status().get(2).fault().isEmpty());
+
+            one.links.names.service = at("127.0.0.2");
+
+            one.awaitUp(2);
+        }
+    }
+
+    @Test
+    void shouldDialAndListenAtTheAddressesOfTheLastStart() throws IOException {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "damaged\n\377 line\n");
+        try (TestNode earlier = new TestNode(cluster.identity(1))) {
+            earlier.links.keepHostNamesIn(hosts);
+            earlier.links.names.service = at("127.0.0.2");
+            earlier.links.listenOnHosts(Set.of(NAME));
+            Await.until("it is saved", () -> hosts.toFile().length() == SAVED.length());
+        }
+        assertEquals(SAVED, Files.readString(hosts));
+
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2))) {
+            for (TestNode node : List.of(one, two)) {
+                node.links.names.service = this::hang;
+                node.links.keepHostNamesIn(hosts);
+            }
+            two.links.listenOnHosts(Set.of(NAME));
+            two.onLoop(() -> {});
+            one.connect(named(two));
+
+            one.awaitUp(2);
+        }
+    }
+
+    @Test
+    void shouldListenOnANameOnceItResolves() throws IOException {
+        try (LogLines log = new LogLines();
+                TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2))) {
+            two.links.names.service = HostNameTest::fail;
+            two.links.listenOnHosts(Set.of(NAME));
+            log.await("cannot resolve the host name " + NAME + "; add it to /etc/hosts");
+            one.connect(new Member(2, "node2", "127.0.0.2", two.port(), true));
+
+            two.links.names.service = at("127.0.0.2");
+            Await.until("it resolves", () -> two.links.names.resolveNow(NAME).isPresent());
+
+            one.awaitUp(2);
+        }
+    }
 
     @Test
     void shouldNotStopTheLinksToOthersWhenNoMoreNamesCanWait() throws IOException {
         try (TestNode listener = new TestNode(cluster.identity(3));
                 TestNode node = new TestNode(cluster.identity(1))) {
-            node.links.resolver.shutdown(); // refuses a name as a full queue does
+            node.links.names.threads.shutdown(); // refuses a name as a full queue does
             Member named = new Member(2, "node2", "node2.example", 5410, true);
 
             node.connect(named, listener.member());
@@ -27,5 +132,22 @@ class HostNameTest {
                                     .startsWith("too many host name lookups"));
             listener.awaitUp(1);
         }
+    }
+
+    private static Member named(TestNode two) {
+        return new Member(2, "node2", NAME, two.port(), true);
+    }
+
+    private static HostNames.Lookup at(String address) {
+        return name -> InetAddress.getByName(address);
+    }
+
+    private static InetAddress fail(String name) throws UnknownHostException {
+        throw new UnknownHostException(name);
+    }
+
+    private InetAddress hang(String name) throws UnknownHostException {
+        end.join();
+        return fail(name);
     }
 }

@@ -1,13 +1,9 @@
 package org.jpmxcfs.fuse.cluster.membership;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.AddressRange;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.slf4j.Logger;
@@ -36,13 +32,13 @@ final class ListenAddresses {
     }
 
     /**
-     * The addresses to listen on; may wait for the name service. Replaces the stored address if the
-     * node has moved away from it.
+     * The IP addresses and host names to listen on. Replaces the stored address if the node has
+     * moved away from it.
      *
      * @param own this node's addresses in corosync.conf
      * @param tried those that it may get
      */
-    Set<InetAddress> update(List<LinkAddress> own, List<LinkAddress> tried) {
+    Set<String> update(List<LinkAddress> own, List<LinkAddress> tried) {
         List<String> hosts = own.stream().map(LinkAddress::host).toList();
         if (hosts.contains(stored)) {
             followsConfig = true;
@@ -52,10 +48,9 @@ final class ListenAddresses {
                     .findFirst()
                     .ifPresent(this::store);
         }
-        Set<InetAddress> all = new LinkedHashSet<>();
-        resolve(stored).ifPresent(all::add);
-        Stream.concat(own.stream(), tried.stream())
-                .forEach(address -> resolve(address.host()).ifPresent(all::add));
+        Set<String> all = new LinkedHashSet<>(List.of(stored));
+        all.addAll(hosts);
+        tried.forEach(address -> all.add(address.host()));
         return all;
     }
 
@@ -66,15 +61,6 @@ final class ListenAddresses {
             followsConfig = true;
         } catch (IOException e) {
             LOG.warn("cannot save the address on which this node listens: {}", e.getMessage());
-        }
-    }
-
-    private static Optional<InetAddress> resolve(String host) {
-        try {
-            return Optional.of(InetAddress.getByName(host));
-        } catch (UnknownHostException e) {
-            LOG.warn("not listening on {}: the host name cannot be resolved", host);
-            return Optional.empty();
         }
     }
 

@@ -38,7 +38,7 @@ public final class MemberAddresses {
     /**
      * Does nothing before {@link #follow}.
      *
-     * @param executor runs one task at a time, which may wait for the disk or the name service
+     * @param executor runs one task at a time, which may wait for the disk
      */
     public MemberAddresses(
             StoredMember stored,
@@ -99,7 +99,8 @@ public final class MemberAddresses {
         links.get().setAddresses(configured.seenFrom(self), detours);
         List<LinkAddress> tried = new ArrayList<>(proposed.of(self));
         tried.addAll(fallback.of(self));
-        listening.ifPresent(some -> links.get().listenOn(some.update(configured.of(self), tried)));
+        listening.ifPresent(
+                some -> links.get().listenOnHosts(some.update(configured.of(self), tried)));
     }
 
     /** The proposed addresses of a member on the links that this node has or gets. */

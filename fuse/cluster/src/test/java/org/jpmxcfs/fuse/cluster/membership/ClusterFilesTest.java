@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -153,7 +152,7 @@ class ClusterFilesTest {
         listening.update(List.of(new LinkAddress(0, "127.0.0.9", 5410)), List.of());
         assertEquals(Optional.of("127.0.0.8"), files.listenAddress(), "that is elsewhere, too");
         assertEquals(
-                Set.of(InetAddress.getByName("127.0.0.1")),
+                Set.of("127.0.0.1"),
                 listening.update(List.of(new LinkAddress(0, "127.0.0.1", 5410)), List.of()));
         assertEquals(Optional.of("127.0.0.1"), files.listenAddress());
     }

@@ -171,6 +171,7 @@ public final class ClusterMember extends ClusterOrdering {
                         LinkSettings.defaults(),
                         events,
                         newEnrolment());
+        links.keepHostNamesIn(stored.directory().resolve("hosts"));
         statusEntries.publishTo(exchange::publishStatusEntry);
         sequencer.setTargets(this::targetOf);
         sequencer.start(links, events);

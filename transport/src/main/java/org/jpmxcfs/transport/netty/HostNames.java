@@ -1,0 +1,154 @@
+package org.jpmxcfs.transport.netty;
+
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.transport.RareWarnings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The last known address of each host name. Safe to use from any thread.
+ *
+ * <p>The name server may be a guest of this cluster, so nothing waits for it once a name is known.
+ * Each use of a name starts a lookup in the background, whose result serves the next use. An
+ * outdated address is harmless, since the certificate proves who answers there.
+ */
+final class HostNames implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HostNames.class);
+
+    /** Several, so that a lookup that hangs does not delay a name of /etc/hosts. */
+    private static final int THREADS = 8;
+
+    private static final int WAITING_MAX = 1024;
+
+    /** A name service. */
+    @FunctionalInterface
+    interface Lookup {
+        InetAddress addressOf(String name) throws UnknownHostException;
+    }
+
+    final ExecutorService threads = DaemonThreads.pool("links-names", THREADS, WAITING_MAX);
+    volatile Lookup service = InetAddress::getByName;
+
+    private final RareWarnings log = new RareWarnings(LOG, System::nanoTime);
+    private final Runnable onChange;
+    private final Map<String, InetAddress> known = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<InetAddress>> lookups = new ConcurrentHashMap<>();
+    private Optional<Path> file = Optional.empty(); // guarded by this
+
+    /** Calls {@code onChange} on another thread when a name has got a new address. */
+    HostNames(Runnable onChange) {
+        this.onChange = onChange;
+    }
+
+    static boolean isName(String host) {
+        return NetUtil.createByteArrayFromIpAddressString(host) == null;
+    }
+
+    /** The address of a host. It is complete at once, unless the host is a name that is new. */
+    CompletableFuture<InetAddress> resolve(String host) {
+        if (!isName(host)) {
+            try {
+                return CompletableFuture.completedFuture(InetAddress.getByName(host));
+            } catch (UnknownHostException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+        CompletableFuture<InetAddress> lookup =
+                lookups.compute(
+                        host, (name, last) -> last == null || last.isDone() ? start(name) : last);
+        InetAddress last = known.get(host);
+        return last == null ? lookup : CompletableFuture.completedFuture(last);
+    }
+
+    /** The same without waiting; empty while the address is unknown. */
+    Optional<InetAddress> resolveNow(String host) {
+        return Optional.ofNullable(resolve(host).exceptionally(unknown -> null).getNow(null));
+    }
+
+    private CompletableFuture<InetAddress> start(String name) {
+        CompletableFuture<InetAddress> result = new CompletableFuture<>();
+        try {
+            threads.execute(() -> lookUp(name, result));
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(
+                    new IOException("too many host name lookups are pending", e));
+        }
+        return result;
+    }
+
+    private void lookUp(String name, CompletableFuture<InetAddress> result) {
+        try {
+            InetAddress address = service.addressOf(name);
+            boolean isChanged = !address.equals(known.put(name, address));
+            result.complete(address);
+            if (isChanged) {
+                onChange.run();
+                save();
+            }
+        } catch (UnknownHostException e) {
+            String why = "cannot resolve the host name " + name;
+            InetAddress last = known.get(name);
+            log.warn(
+                    name,
+                    last == null
+                            ? why + "; add it to /etc/hosts"
+                            : why + "; using its last address, " + last.getHostAddress());
+            result.completeExceptionally(new IOException(why, e));
+        }
+    }
+
+    /** Reads the addresses of an earlier start from a file like /etc/hosts, and updates it. */
+    synchronized void keepIn(Path hosts) {
+        file = Optional.of(hosts);
+        try {
+            for (String line : Files.readAllLines(hosts, StandardCharsets.ISO_8859_1)) {
+                String[] fields = line.split(" ", -1);
+                if (fields.length == 2 && !isName(fields[0])) {
+                    known.putIfAbsent(fields[1], InetAddress.getByName(fields[0]));
+                }
+            }
+        } catch (NoSuchFileException e) {
+            LOG.debug("no host name was resolved before this start");
+        } catch (IOException e) {
+            LOG.warn("cannot read the last addresses of host names in {}: {}", hosts, e.toString());
+        }
+    }
+
+    private synchronized void save() {
+        if (file.isEmpty() || threads.isShutdown()) {
+            return;
+        }
+        StringBuilder text = new StringBuilder();
+        new TreeMap<>(known)
+                .forEach(
+                        (name, address) ->
+                                text.append(address.getHostAddress() + " " + name + "\n"));
+        try {
+            DurableFiles.replace(file.get(), text.toString().getBytes(StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            LOG.warn("cannot save the addresses of host names in {}: {}", file.get(), e.toString());
+        }
+    }
+
+    /** Waits for a write of the file, but not for lookups. */
+    @Override
+    public synchronized void close() {
+        threads.shutdownNow();
+    }
+}
