@@ -1,5 +1,7 @@
 package org.jpmxcfs.log;
 
+import java.time.Instant;
+import java.util.Optional;
 import org.jpmxcfs.log.model.Entry;
 
 /** Entries to read, from a journal that this process or another one writes. */
@@ -26,6 +28,32 @@ public interface EntrySource {
         try (JournalReader reader = reader(index, position)) {
             return reader.next();
         }
+    }
+
+    /**
+     * The time of the newest entry up to an index that has a time; empty if none has. The entries
+     * that a leader adds on its own, such as the one that opens its term, have no time.
+     */
+    default Optional<Instant> timeUpTo(long index) throws JournalException {
+        long first = firstIndex();
+        long last = index;
+        for (long count = 1; last >= first; count *= 16) {
+            long from = Math.max(first, last - count + 1);
+            long timeMillis = 0;
+            try (JournalReader reader = reader(from)) {
+                for (long next = from; next <= last; next++) {
+                    Entry entry = reader.next();
+                    if (entry != null && entry.timeMillis() != 0) {
+                        timeMillis = entry.timeMillis();
+                    }
+                }
+            }
+            if (timeMillis != 0) {
+                return Optional.of(Instant.ofEpochMilli(timeMillis));
+            }
+            last = from - 1;
+        }
+        return Optional.empty();
     }
 
     /** Opens a faster way to read many single entries. */

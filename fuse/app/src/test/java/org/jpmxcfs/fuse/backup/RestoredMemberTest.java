@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
@@ -87,6 +88,7 @@ class RestoredMemberTest {
         assertEquals("node2", text(anew, "of-node2"));
         anew.files.replace("x", new byte[1]);
         assertTrue(text(anew, "corosync.conf").contains("cluster_name: again"));
+        assertEquals(Optional.of("127.0.0.1"), anew.stored.listenAddress());
     }
 
     @Test

@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.Token;
@@ -20,10 +24,14 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.FreePort;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -315,6 +323,33 @@ class ClusterCommandTest {
             assertEquals(new SnapshotMetadata(node.lastIndex(), 0, List.of(SELF)), mark);
         }
         assertEquals(1, countOf("cluster."));
+    }
+
+    @Test
+    void shouldRecoverWithItsListenAddressAndTheDateOfItsTree() throws Exception {
+        // given a member that was stopped with entries that it could not commit
+        create("home");
+        DataDirectory data = new DataDirectory(dir);
+        Instant time = Instant.parse("2026-11-22T15:04:05Z");
+        Recovery.Opened storage = Recovery.withDefaults(data, line -> {}).open(Optional.empty());
+        Closeable afterwards = storage.afterwards();
+        try (afterwards;
+                storage) {
+            ChronicleJournal journal = storage.journal();
+            long next = journal.lastIndex() + 1;
+            Mutation change = new Mutation.MakeDirectory(Location.of("late"));
+            journal.append(new Entry(next, 1, 1, 1, time.toEpochMilli(), change));
+            journal.append(new Entry(next + 1, 2, 1, 0, 0, new Mutation.TermOpened()));
+        }
+
+        // when
+        CommandRun run = cluster("recover", "--force-new-cluster", "--yes");
+
+        // then
+        assertEquals(0, run.status(), run.err());
+        assertEquals("", run.err());
+        assertTrue(run.out().contains(" (" + Facts.time(time) + ").\n"), run.out());
+        assertEquals(Optional.of("10.0.0.1"), ClusterFiles.in(data).listenAddress());
     }
 
     @Test

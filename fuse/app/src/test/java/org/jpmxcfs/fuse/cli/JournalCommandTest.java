@@ -106,6 +106,24 @@ class JournalCommandTest {
     }
 
     @Test
+    void shouldTellTheLastTermAndTheTimeBeforeItWasOpened() throws Exception {
+        // given
+        JournalConfig config = JournalConfig.of(dir.resolve("journal"), "boot");
+        try (ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system())) {
+            for (int term = 1; term <= 30; term++) {
+                journal.append(new Entry(ENTRIES + term, term, 1, 0, 0, new Mutation.TermOpened()));
+            }
+        }
+
+        // when
+        JsonNode stat = new ObjectMapper().readTree(journal("stat", "--json").out());
+
+        // then
+        assertEquals("2026-11-22T15:04:05.678Z", stat.get("newestEntry").asText());
+        assertEquals(30, stat.get("lastTerm").asLong());
+    }
+
+    @Test
     void shouldFindAnIntactJournalIntact() {
         // when
         CommandRun run = journal("verify");

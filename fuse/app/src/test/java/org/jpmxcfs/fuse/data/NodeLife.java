@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,7 +61,8 @@ final class NodeLife {
             }
             DataDirectory founder =
                     new DataDirectory(Files.createDirectories(directory.resolve("founder")));
-            NewCluster.ofStoppedNode(founder, member(1), List.of(), false, "home", notice -> {});
+            NewCluster.ofStoppedNode(
+                    founder, member(1), List.of(), Optional.empty(), false, "home", notice -> {});
             return new Origins(
                     directory.resolve("pmxcfs/config.db"), ClusterFiles.in(founder).load());
         }
@@ -173,7 +175,8 @@ final class NodeLife {
             ClusterFiles.in(data)
                     .create(
                             origins.identity(),
-                            file -> MarkFile.found(file, new SnapshotMetadata(0, 0, members)));
+                            file -> MarkFile.found(file, new SnapshotMetadata(0, 0, members)),
+                            Optional.empty());
         }
         node = OpenStorage.of(data, clock, notice -> {});
         trees.add(TreeImage.of(node.tree()));

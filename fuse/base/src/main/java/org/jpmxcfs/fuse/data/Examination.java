@@ -296,7 +296,8 @@ public final class Examination {
                 && journal.journal()
                         .map(fingerprint::reachedIndex)
                         .filter(reached -> journal.isStopped() || reached < 0 || reached > index)
-                        .isPresent();
+                        .isPresent()
+                && !survey.endsInRaft(); // a former member lacks the uncommitted entries
     }
 
     /** The {@code corosync.conf} of the tree that a start would begin with. */

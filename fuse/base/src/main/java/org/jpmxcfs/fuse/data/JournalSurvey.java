@@ -114,9 +114,18 @@ final class JournalSurvey {
             return Optional.empty();
         }
         try {
-            return Optional.of(Instant.ofEpochMilli(entries().entry(index, null).timeMillis()));
+            return entries().timeUpTo(index);
         } catch (JournalException damaged) {
             return Optional.empty();
+        }
+    }
+
+    /** Whether the leader of a Raft cluster has ordered the last entry. */
+    boolean endsInRaft() {
+        try {
+            return entries().entry(inventory.lastIndex(), null).term() > 0;
+        } catch (JournalException damaged) {
+            return false;
         }
     }
 

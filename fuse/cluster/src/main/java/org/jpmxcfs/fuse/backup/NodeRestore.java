@@ -235,10 +235,12 @@ public final class NodeRestore {
     // --- a new cluster --------------------------------------------------------------------------
 
     private void foundMember(String name) throws IOException {
-        ClusterIdentity old = member().load();
+        ClusterFiles member = member();
+        ClusterIdentity old = member.load();
         LinkIdentity link = old.link();
         Member self = new Member(link.nodeId(), link.nodeName(), old.address(), old.port(), true);
-        NewCluster.ofStoppedNode(data, self, List.of(), true, name, progress::accept);
+        NewCluster.ofStoppedNode(
+                data, self, List.of(), member.listenAddress(), true, name, progress::accept);
         progress.accept(
                 "%s is now the only node of the new cluster %s".formatted(self.name(), name));
     }

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.commands;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.raft.node.MarkFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -156,10 +158,12 @@ public final class JournalCommand extends CommandGroup {
 
     @Command(
             name = "stat",
-            description = "Show the size of the journal and the range of its entries.",
+            description =
+                    "Show the size of the journal, the range of its entries, and its last term.",
             footer = "  jpmxcfs journal stat --data-dir /tmp/pve-data")
     void stat(@Mixin NodeDirOption dataDir, @Mixin JsonOption json) throws IOException {
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(dataDir.withJournal().journal())) {
+        DataDirectory data = dataDir.withJournal();
+        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
             JournalStat stat = journal.stat();
             ObjectNode facts =
                     Facts.object()
@@ -168,18 +172,35 @@ public final class JournalCommand extends CommandGroup {
                             .put("entries", stat.lastIndex() - stat.firstIndex() + 1)
                             .put("firstIndex", stat.firstIndex())
                             .put("lastIndex", stat.lastIndex())
+                            .put("lastTerm", lastTerm(journal, stat, data))
                             .put("segments", stat.segments().size())
                             .set("diskBytes", new Quantity(stat.diskBytes(), Unit.BYTES));
-            if (stat.lastIndex() >= stat.firstIndex()) {
-                facts.put("oldestEntry", timeOf(stat.firstIndex(), journal));
-                facts.put("newestEntry", timeOf(stat.lastIndex(), journal));
-            }
+            oldestTime(journal).ifPresent(time -> facts.put("oldestEntry", Facts.jsonTime(time)));
+            journal.timeUpTo(stat.lastIndex())
+                    .ifPresent(time -> facts.put("newestEntry", Facts.jsonTime(time)));
             Facts.print(facts, json.isWanted(), out());
         }
     }
 
-    private static String timeOf(long index, ReadOnlyJournal journal) throws IOException {
-        return Facts.jsonTime(Instant.ofEpochMilli(journal.entry(index, null).timeMillis()));
+    /** After a snapshot the journal of a member is empty, and its mark has the term. */
+    private static long lastTerm(ReadOnlyJournal journal, JournalStat stat, DataDirectory data)
+            throws IOException {
+        if (stat.lastIndex() >= stat.firstIndex()) {
+            return journal.entry(stat.lastIndex(), null).term();
+        }
+        return Files.exists(data.mark()) ? MarkFile.open(data.mark()).mark().term() : 0;
+    }
+
+    /** The time of the first entry that has a time. */
+    private static Optional<Instant> oldestTime(ReadOnlyJournal journal) throws IOException {
+        try (JournalReader reader = journal.reader(journal.firstIndex())) {
+            for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
+                if (entry.timeMillis() != 0) {
+                    return Optional.of(Instant.ofEpochMilli(entry.timeMillis()));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     @Command(

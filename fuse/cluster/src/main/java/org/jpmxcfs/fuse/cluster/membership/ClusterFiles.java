@@ -120,12 +120,13 @@ public record ClusterFiles(DataDirectory data) {
         void write(Path file) throws IOException;
     }
 
-    /** Makes this node a member that listens on all addresses of its machine. */
-    public void create(ClusterIdentity identity, MarkWriter mark) throws IOException {
+    /** Makes this node a member; without a listen address it listens on all addresses. */
+    public void create(ClusterIdentity identity, MarkWriter mark, Optional<String> listenAddress)
+            throws IOException {
         if (NodeState.isMember(data)) {
             throw new UserException(directory() + ": this node is a member of a cluster already");
         }
-        replace(identity, mark, Optional.empty(), now -> now);
+        replace(identity, mark, listenAddress, now -> now);
     }
 
     /**

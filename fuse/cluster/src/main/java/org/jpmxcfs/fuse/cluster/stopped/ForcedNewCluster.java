@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
@@ -26,9 +27,14 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
  * @param old the member in its lost cluster
  * @param lastIndex the newest entry of its journal; all up to it are kept
  * @param committedIndex the newest one that a majority is known to have had
+ * @param lastTime when the newest change was made; empty if the journal does not have it
  */
 public record ForcedNewCluster(
-        DataDirectory data, ClusterIdentity old, long lastIndex, long committedIndex) {
+        DataDirectory data,
+        ClusterIdentity old,
+        long lastIndex,
+        long committedIndex,
+        Optional<Instant> lastTime) {
     /** Checks that it is possible, and changes nothing. */
     public static ForcedNewCluster of(DataDirectory data) throws IOException {
         if (!NodeState.isMember(data)) {
@@ -48,7 +54,8 @@ public record ForcedNewCluster(
                     data,
                     old,
                     journal.lastIndex(),
-                    OpenPast.finalEntries(journal, data).lastIndex());
+                    OpenPast.finalEntries(journal, data).lastIndex(),
+                    journal.timeUpTo(journal.lastIndex()));
         }
     }
 
@@ -57,6 +64,7 @@ public record ForcedNewCluster(
      */
     public void carryOut(Consumer<String> notices) throws IOException {
         ClusterFiles files = ClusterFiles.in(data);
+        Optional<String> listenAddress = files.listenAddress();
         // Without these files the node can no longer take part in the old cluster.
         Path kept = DatedCopy.nameOf(files.directory(), Instant.now());
         NodeRecord.change(data, now -> now.leaving(data, kept));
@@ -64,7 +72,8 @@ public record ForcedNewCluster(
         try {
             Member self =
                     new Member(link.nodeId(), link.nodeName(), old.address(), old.port(), true);
-            NewCluster.ofStoppedNode(data, self, List.of(), true, old.clusterName(), notices);
+            NewCluster.ofStoppedNode(
+                    data, self, List.of(), listenAddress, true, old.clusterName(), notices);
         } catch (IOException e) {
             throw new UserException(
                     "%s; remove the cause, rename %s back to %s, and run this again"

@@ -30,6 +30,7 @@ public final class NewCluster {
      * Makes the cluster. The caller holds the lock of the data directory.
      *
      * @param furtherAddresses those of this node on links 1, 2 and so on
+     * @param listenAddress empty to listen on all addresses
      * @param isRecovery whether the tree has the files of an earlier cluster
      * @param notices receives reports about repairs
      */
@@ -37,6 +38,7 @@ public final class NewCluster {
             DataDirectory directory,
             Member self,
             List<String> furtherAddresses,
+            Optional<String> listenAddress,
             boolean isRecovery,
             String clusterName,
             Consumer<String> notices)
@@ -60,7 +62,8 @@ public final class NewCluster {
         }
         // Terms restart at the mark, and the ballot in the journal is above all earlier ones.
         SnapshotMetadata mark = new SnapshotMetadata(last, 0, List.of(self));
-        ClusterFiles.in(directory).create(identity, file -> MarkFile.found(file, mark));
+        ClusterFiles.in(directory)
+                .create(identity, file -> MarkFile.found(file, mark), listenAddress);
     }
 
     /**

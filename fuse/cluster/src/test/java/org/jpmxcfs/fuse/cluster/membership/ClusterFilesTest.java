@@ -29,6 +29,7 @@ import org.jpmxcfs.transport.pki.Keys;
 import org.jpmxcfs.transport.pki.Pem;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.node.LinkStatus;
+import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +46,7 @@ class ClusterFilesTest {
         ClusterIdentity identity = identity("node1");
 
         // when
-        files.create(identity, ClusterFilesTest::mark);
+        files.create(identity, ClusterFilesTest::mark, Optional.empty());
 
         // then
         assertTrue(NodeState.isMember(new DataDirectory(dir)));
@@ -53,7 +54,9 @@ class ClusterFilesTest {
         assertEquals("mark", Files.readString(new DataDirectory(dir).mark()));
         assertEquals("rwx------", mode(files.directory()));
         assertEquals("rw-------", mode(files.directory().resolve("node.key")));
-        assertThrows(UserException.class, () -> files.create(identity, ClusterFilesTest::mark));
+        assertThrows(
+                UserException.class,
+                () -> files.create(identity, ClusterFilesTest::mark, Optional.empty()));
     }
 
     @Test
@@ -70,11 +73,12 @@ class ClusterFilesTest {
                                 identity,
                                 file -> {
                                     throw new IOException("disk full");
-                                }));
+                                },
+                                Optional.empty()));
 
         // then
         assertFalse(NodeState.isMember(new DataDirectory(dir)));
-        files.create(identity, ClusterFilesTest::mark);
+        files.create(identity, ClusterFilesTest::mark, Optional.empty());
         assertEquals(identity, files.load());
     }
 
@@ -82,7 +86,7 @@ class ClusterFilesTest {
     void shouldNameTheFileThatCanNotBeUsed() throws Exception {
         // given
         ClusterFiles files = ClusterFiles.in(new DataDirectory(dir));
-        files.create(identity("node1"), ClusterFilesTest::mark);
+        files.create(identity("node1"), ClusterFilesTest::mark, Optional.empty());
         Path own = files.directory();
 
         // when / then
@@ -109,7 +113,7 @@ class ClusterFilesTest {
         // given
         DataDirectory data = new DataDirectory(dir);
         ClusterFiles files = ClusterFiles.in(data);
-        files.create(identity("node1"), ClusterFilesTest::mark);
+        files.create(identity("node1"), ClusterFilesTest::mark, Optional.empty());
         DataDirectory other = new DataDirectory(Files.createDirectory(dir.resolve("tree")));
         try (StoppedNode node = StoppedNode.open(other, System.err::println)) {
             ClusterAuthority after11 = new ClusterAuthority(node.files(), in(11));
@@ -144,7 +148,7 @@ class ClusterFilesTest {
         // given a member that listens on one address, which its machine has no longer
         DataDirectory data = new DataDirectory(dir);
         ClusterFiles files = ClusterFiles.in(data);
-        files.create(identity("node1"), ClusterFilesTest::mark);
+        files.create(identity("node1"), ClusterFilesTest::mark, Optional.empty());
         files.listenOn("127.0.0.8");
         ListenAddresses listening = new ListenAddresses(files, "127.0.0.8", "127.0.0.7");
 
@@ -171,13 +175,30 @@ class ClusterFilesTest {
         assertEquals("", MemberAddresses.trouble("pi", own, List.of(silent, refusing)));
     }
 
+    @Test
+    void shouldTellANewcomerThatItJoinedWithAForeignAddress() throws Exception {
+        // given a member that has no corosync.conf yet
+        ClusterFiles files = ClusterFiles.in(new DataDirectory(dir));
+        files.create(identity("node1"), MarkFile::join, Optional.empty());
+        StoredMember stored = StoredMember.of(files.data(), "node1").orElseThrow();
+
+        // when
+        String trouble =
+                new MemberAddresses(stored, files.data(), () -> null, Runnable::run)
+                        .trouble("node1", List.of());
+
+        // then
+        assertTrue(trouble.contains("'jpmxcfs cluster set-addresses node1=ADDRESS'"), trouble);
+        assertEquals("", MemberAddresses.troubleOfNewcomer("node1", "127.0.0.1"));
+    }
+
     private static InstantSource in(int years) {
         return InstantSource.fixed(Instant.now().plus(Duration.ofDays(365L * years)));
     }
 
     private void recreate(ClusterFiles files) throws IOException {
         Files.move(files.directory(), dir.resolve("old-" + random.nextLong()));
-        files.create(identity("node1"), ClusterFilesTest::mark);
+        files.create(identity("node1"), ClusterFilesTest::mark, Optional.empty());
     }
 
     private ClusterIdentity identity(String name) {

@@ -109,11 +109,9 @@ public final class ClusterCommand extends CommandGroup {
         dataDir.locked(
                 data -> {
                     requireNoMember(data);
-                    NewCluster.ofStoppedNode(data, self, further, false, name, err()::println);
+                    NewCluster.ofStoppedNode(
+                            data, self, further, listenOn, false, name, err()::println);
                     NodeNameOption.store(data, nodeName);
-                    if (listenOn.isPresent()) {
-                        ClusterFiles.in(data).listenOn(listenOn.get());
-                    }
                 });
         json.text()
                 .println(
@@ -357,9 +355,9 @@ public final class ClusterCommand extends CommandGroup {
             name = "recover",
             description = {
                 "Create a new cluster from this member after a majority was lost permanently.",
-                "Stop the service first. Use the surviving member with the longest"
-                        + " journal; the other"
-                        + " nodes then join as new members."
+                "Stop the service first. Use the surviving member for which 'jpmxcfs journal stat'"
+                        + " shows the highest last term, and among those the highest last index; the"
+                        + " other nodes then join as new members."
             },
             footer = "  jpmxcfs cluster recover --force-new-cluster")
     void recover(
@@ -377,7 +375,7 @@ public final class ClusterCommand extends CommandGroup {
 
     private void recover(DataDirectory data, YesOption yes, JsonOption json) throws IOException {
         ForcedNewCluster forced = ForcedNewCluster.of(data);
-        warn(forced.old(), forced.lastIndex(), forced.committedIndex(), json.text());
+        warn(forced, json.text());
         yes.ask("Continue?");
         forced.carryOut(err()::println);
         json.text()
@@ -394,10 +392,16 @@ public final class ClusterCommand extends CommandGroup {
                         forced.lastIndex()));
     }
 
-    private static void warn(ClusterIdentity old, long last, long committed, PrintWriter text) {
+    private static void warn(ForcedNewCluster forced, PrintWriter text) {
+        ClusterIdentity old = forced.old();
+        long last = forced.lastIndex();
+        long committed = forced.committedIndex();
         text.printf(
-                "This creates a new cluster %s with %s as its only member, and with that node's tree as of entry %d.%n",
-                old.clusterName(), old.link().nodeName(), last);
+                "This creates a new cluster %s with %s as its only member, and with that node's tree as of entry %d%s.%n",
+                old.clusterName(),
+                old.link().nodeName(),
+                last,
+                forced.lastTime().map(time -> " (" + Facts.time(time) + ")").orElse(""));
         text.printf("- Changes that other nodes acknowledged after entry %d are lost.%n", last);
         if (committed < last) {
             text.printf(
