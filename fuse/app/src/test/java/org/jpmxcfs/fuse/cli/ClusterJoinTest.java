@@ -128,12 +128,23 @@ class ClusterJoinTest {
                 joined.out());
         ClusterFiles files = ClusterFiles.in(new DataDirectory(dir.resolve("node2")));
         assertEquals(member.link().clusterId(), files.load().link().clusterId());
+        assertTrue(joined.err().startsWith("10.0.0.2 is not an address of this"), joined.err());
         assertEquals(Optional.of("10.0.0.2"), files.listenAddress());
         MarkFile mark = MarkFile.open(new DataDirectory(dir.resolve("node2")).mark());
         assertEquals(new SnapshotMetadata(0, 0, List.of()), mark.mark());
         assertTrue(mark.isNewcomer());
         assertEquals(List.of("node1", "node2"), names());
         assertRefused("this token is not valid for node node2", again);
+    }
+
+    @Test
+    void shouldNotWarnAMemberThatListensBehindAddressTranslation() throws Exception {
+        String token = token("node2", Certificates.fingerprint(member.link().authority()));
+
+        CommandRun joined = join("node2", token, "--address=192.0.2.2", "--listen=0.0.0.0");
+
+        assertEquals(0, joined.status(), joined.err());
+        assertEquals("", joined.err());
     }
 
     @Test

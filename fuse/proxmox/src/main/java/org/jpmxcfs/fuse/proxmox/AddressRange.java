@@ -79,6 +79,11 @@ public record AddressRange(int size, BigInteger first, BigInteger last) {
         }
     }
 
+    /** Whether a host is an IP address that is not on this machine; false for a host name. */
+    public static boolean isOfAnotherMachine(String host) {
+        return address(host).filter(ip -> !isOfThisMachine(ip)).isPresent();
+    }
+
     /** The network of this machine that an address is in; otherwise the address alone. */
     public static String networkOf(InetAddress address) {
         try {

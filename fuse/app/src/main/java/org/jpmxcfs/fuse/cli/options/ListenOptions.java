@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jpmxcfs.fuse.proxmox.AddressRange;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.broadcast.NodeAddress;
@@ -62,6 +63,19 @@ public final class ListenOptions {
         return Optional.ofNullable(listen)
                 .or(() -> addresses.stream().findFirst())
                 .filter(ip -> isIp(ip) && !ALL.contains(ip));
+    }
+
+    /**
+     * The IP addresses among some that this machine does not have. With {@code --listen} there are
+     * none: the option says that the machine is behind address translation.
+     */
+    public List<String> foreignAmong(List<String> own) {
+        return listen != null
+                ? List.of()
+                : own.stream()
+                        .filter(host -> !host.startsWith("127."))
+                        .filter(AddressRange::isOfAnotherMachine)
+                        .toList();
     }
 
     private static boolean isIp(String text) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import org.jpmxcfs.fuse.proxmox.AddressRange;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.util.RefusedException;
@@ -107,7 +108,7 @@ public final class AddressProposals {
             }
         }
         for (LinkAddress own : current.addresses().of(self)) {
-            if (!isCheckedByOthers && ListenAddresses.isOfAnotherMachine(own.host())) {
+            if (!isCheckedByOthers && AddressRange.isOfAnotherMachine(own.host())) {
                 obstacles.add(own.host() + " is not an address of " + names.apply(self));
             }
         }

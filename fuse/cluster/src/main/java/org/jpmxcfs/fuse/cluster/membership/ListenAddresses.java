@@ -42,7 +42,7 @@ final class ListenAddresses {
         List<String> hosts = own.stream().map(LinkAddress::host).toList();
         if (hosts.contains(stored)) {
             followsConfig = true;
-        } else if (followsConfig || isOfAnotherMachine(stored)) {
+        } else if (followsConfig || AddressRange.isOfAnotherMachine(stored)) {
             hosts.stream()
                     .filter(ListenAddresses::isOfThisMachine)
                     .findFirst()
@@ -66,10 +66,5 @@ final class ListenAddresses {
 
     private static boolean isOfThisMachine(String host) {
         return AddressRange.address(host).filter(AddressRange::isOfThisMachine).isPresent();
-    }
-
-    /** Whether an IP address is not on this machine; false for a host name. */
-    static boolean isOfAnotherMachine(String host) {
-        return AddressRange.address(host).isPresent() && !isOfThisMachine(host);
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.proxmox.AddressRange;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.conf.LinkTable;
@@ -28,6 +29,7 @@ public final class MemberAddresses {
     static final Duration LINGER = Duration.ofSeconds(5);
 
     private final int self;
+    private final String joinedAt;
     private final Supplier<NettyLinks> links;
     private final Executor executor;
     private final Optional<ListenAddresses> listening; // empty if it listens on all; executor only
@@ -48,7 +50,7 @@ public final class MemberAddresses {
         this.self = stored.identity().link().nodeId();
         this.links = links;
         this.executor = executor;
-        String joinedAt = stored.identity().address();
+        this.joinedAt = stored.identity().address();
         this.listening =
                 stored.listenAddress()
                         .map(one -> new ListenAddresses(ClusterFiles.in(data), one, joinedAt));
@@ -125,7 +127,17 @@ public final class MemberAddresses {
      * answers.
      */
     public String trouble(String nodeName, Collection<LinkStatus> others) {
-        return trouble(nodeName, configured.of(self), others);
+        return configured.equals(LinkTable.EMPTY) && others.isEmpty()
+                ? troubleOfNewcomer(nodeName, joinedAt)
+                : trouble(nodeName, configured.of(self), others);
+    }
+
+    /** A node without corosync.conf knows no member, and waits until one connects to it. */
+    static String troubleOfNewcomer(String nodeName, String joinedAt) {
+        return !joinedAt.startsWith("127.") && AddressRange.isOfAnotherMachine(joinedAt)
+                ? "no member has connected yet, and %s, the address with which %s joined, is not on this machine: if the address is wrong, run 'jpmxcfs cluster set-addresses %2$s=ADDRESS' on another node"
+                        .formatted(joinedAt, nodeName)
+                : "";
     }
 
     static String trouble(String nodeName, List<LinkAddress> own, Collection<LinkStatus> others) {
@@ -133,7 +145,7 @@ public final class MemberAddresses {
                 || others.stream().anyMatch(other -> other.isUp() || other.isRefused())
                 || !own.stream()
                         .map(LinkAddress::host)
-                        .allMatch(ListenAddresses::isOfAnotherMachine)) {
+                        .allMatch(AddressRange::isOfAnotherMachine)) {
             return "";
         }
         return "%s, the address of %s in corosync.conf, is not on this machine: if the nodes have moved to another network, run 'jpmxcfs cluster set-addresses %2$s=ADDRESS ...' with the new address of each"

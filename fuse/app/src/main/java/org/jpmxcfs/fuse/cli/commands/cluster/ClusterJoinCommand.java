@@ -128,6 +128,11 @@ final class ClusterJoinCommand extends PrintingCommand {
 
     private void join(DataDirectory data, Token given, String nodeName) throws IOException {
         ClusterCommand.requireNoMember(data);
+        List<String> foreign = listen.foreignAmong(listen.addressesOf(nodeName));
+        for (String address : foreign) {
+            // A script goes on: it may join behind address translation, or add the address later.
+            yes.askIfTyped(address + " is not an address of this machine. Join with it anyway?");
+        }
         if (replace && Files.exists(data.database())) {
             showGuests(data, nodeName);
         }
@@ -150,6 +155,11 @@ final class ClusterJoinCommand extends PrintingCommand {
                         listenOn,
                         now -> FormerTree.putAside(data, now, aside, hasGuests, renumber.ids()));
         NodeNameOption.store(data, nodeName);
+        for (String address : foreign) {
+            err.printf(
+                    "%s is not an address of this machine, so the members reach it only through address translation: if it is wrong, start this node, and run 'jpmxcfs cluster set-addresses %s=ADDRESS' on another node%n",
+                    address, nodeName);
+        }
         if (Files.exists(aside)) {
             out.printf(
                     "backed up the old tree and its history in %s; to browse the backup:%n  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%1$s%n",
