@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.netty;
 
+import java.util.stream.Stream;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 /**
@@ -21,8 +22,37 @@ sealed interface Frame {
     /** Accepts the node that dialled; fields as in {@link Hello}. */
     record Welcome(String clusterId, int nodeId, String name, long incarnation) implements Frame {}
 
-    /** Refuses the node that dialled; the last frame of a connection. */
-    record Refused(String text) implements Frame {}
+    /**
+     * The last frame of a connection. It refuses the node that dialled, or a second process of a
+     * member on any connection.
+     */
+    record Refused(String text, Kind kind) implements Frame {
+        /** Older versions send 0, and ignore the code. */
+        enum Kind {
+            OTHER(0),
+            /** Another process of this member is connected. */
+            SECOND(1),
+            /** The same, and the other process has answered at the member's configured address. */
+            COPY(2);
+
+            final byte code;
+
+            Kind(int code) {
+                this.code = (byte) code;
+            }
+
+            static Kind of(byte code) {
+                return Stream.of(values())
+                        .filter(kind -> kind.code == code)
+                        .findAny()
+                        .orElse(OTHER);
+            }
+        }
+
+        Refused(String text) {
+            this(text, Kind.OTHER);
+        }
+    }
 
     record Ping(long nanos) implements Frame {}
 

@@ -75,7 +75,6 @@ final class FrameCodec {
     private static final byte CARRIED = 7;
     private static final byte ENROL = 8;
     private static final byte ENROLLED = 9;
-    private static final byte UNUSED = 0;
 
     private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES); // grows to the largest frame
 
@@ -136,7 +135,7 @@ final class FrameCodec {
             putText(welcome.clusterId(), begin(WELCOME, out)).putInt(welcome.nodeId());
             putText(welcome.name(), out).putLong(welcome.incarnation());
         } else if (frame instanceof Frame.Refused refused) {
-            putText(refused.text(), begin(REFUSED, out).put(UNUSED));
+            putText(refused.text(), begin(REFUSED, out).put(refused.kind().code));
         } else if (frame instanceof Frame.Enrol enrol) {
             begin(ENROL, out).putLong(MAGIC).putShort((short) VERSION);
             putBytes(enrol.request(), out);
@@ -258,8 +257,8 @@ final class FrameCodec {
     }
 
     private static Frame refused(ByteBuffer in) {
-        in.get(); // unused
-        return new Frame.Refused(text(in));
+        Frame.Refused.Kind kind = Frame.Refused.Kind.of(in.get());
+        return new Frame.Refused(text(in), kind);
     }
 
     private static Frame value(ByteBuffer in) throws MalformedException {

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  *     its enrolment request: that machine may be slow, and tries once
  * @param patienceNanos time without a connection after which the node with the higher id dials, too
  * @param strandedNanos time without any connected member after which this node accepts unknown
- *     nodes that prove to be of its cluster: all members that it knows may have been replaced
+ *     nodes that prove to be of its cluster: all members that it knows may have been replaced. Also
+ *     the time without a refusal after which a second process of a member tries all peers again
  * @param queueBytesMax limit for the bytes that wait on one connection; further messages are
  *     dropped
  */

@@ -80,6 +80,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     final Map<Integer, LinkStatus> status = new ConcurrentHashMap<>(); // by node id
     final Map<Integer, Boolean> knowsRelay = new ConcurrentHashMap<>(); // by node id
     final Set<PeerConnection> unidentified = new LinkedHashSet<>();
+    final Exclusion exclusion = new Exclusion(this);
     long nanos; // time that this process was awake, as of the last tick
 
     private final ListeningSockets sockets;
@@ -164,6 +165,14 @@ public final class NettyLinks implements Links, AutoCloseable {
     /** Why this node's own certificate does not fit its clock, in one line; empty if it does. */
     public Optional<String> dateTrouble() {
         return tls.trust.dateTrouble(identity.certificate());
+    }
+
+    /**
+     * Why this process has no links although its peers answer: another one runs as the same member.
+     * One line with the remedy; normally empty. Any thread.
+     */
+    public Optional<String> exclusionTrouble() {
+        return exclusion.trouble();
     }
 
     // --- members --------------------------------------------------------------------------------
@@ -334,6 +343,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     }
 
     private void checkAll() {
+        exclusion.tick();
         List.copyOf(unidentified).forEach(PeerConnection::tick);
         for (PeerLink peerLink : List.copyOf(byId.values())) {
             peerLink.tick();
@@ -362,7 +372,7 @@ public final class NettyLinks implements Links, AutoCloseable {
         }
     }
 
-    private List<PeerPath> paths() {
+    List<PeerPath> paths() {
         List<PeerPath> paths = new ArrayList<>();
         byId.values().forEach(peerLink -> paths.addAll(peerLink.paths()));
         return paths;

@@ -15,11 +15,13 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.RareWarnings;
 import org.jpmxcfs.transport.pki.Certificates;
@@ -40,6 +43,8 @@ import org.jpmxcfs.transport.raft.wire.Message;
  *   <li>TLS proves that both nodes belong to the cluster ({@link Stage#SECURING}).
  *   <li>The node that dialled sends {@link Frame.Hello}. The other one answers with {@link
  *       Frame.Welcome}, or with {@link Frame.Refused} and closes ({@link Stage#GREETING}).
+ *   <li>Each side lets its {@link Admission} decide on the other process before it goes on ({@link
+ *       Stage#HELD}). That takes time only while another process of the peer is connected.
  *   <li>Both send messages, published values and pings ({@link Stage#OPEN}).
  *   <li>Either closes it, or a ping has no answer ({@link Stage#ENDED}). {@link PeerPath} decides
  *       when to dial again.
@@ -58,6 +63,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private enum Stage {
         SECURING,
         GREETING,
+        HELD,
         OPEN,
         /** A node without a certificate has not sent its request yet. */
         ENROLLING,
@@ -80,7 +86,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private final FrameDecoder decoder = new FrameDecoder(FrameCodec.HELLO_BYTES_MAX);
     private PeerPath path; // null before an accepted connection is open
     private Channel channel; // null before a dialled connection has an address
-    private InetSocketAddress from; // null if dialled
+    private InetSocketAddress from; // the other end; null before a dialled connection has one
+    private Frame.Hello hello; // null if dialled
+    private long incarnation; // of the peer
+    private final List<Frame> heldFrames = new ArrayList<>();
     private Stage stage = Stage.SECURING;
     private long stageNanos; // when this stage began
     private List<String> certifiedNames = List.of(); // in the peer's certificate, newest first
@@ -93,6 +102,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private boolean hasUnflushedMessages;
 
     private boolean hasReceived; // a frame after the greeting
+    private boolean hasPong;
     private boolean isPingPending; // a ping is not answered yet
     private boolean isMessagePending; // a message was sent, and nothing was received since
     private long heardNanos;
@@ -104,6 +114,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     // By System.nanoTime(), since the time of the last tick is too coarse to compare paths.
     private long exactHeardNanos;
     private long exactMessageNanos;
+    private long exactHeldNanos;
+    private long exactAnsweredNanos; // when the last answered ping was sent
 
     private PeerConnection(NettyLinks links, boolean isDialled) {
         this.links = links;
@@ -138,6 +150,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     private void connect(InetSocketAddress address) {
+        from = address;
         channel =
                 new Bootstrap()
                         .group(links.loop)
@@ -232,15 +245,24 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext channelContext, Frame frame) {
-        if (stage == Stage.OPEN) {
+        if (frame instanceof Frame.Refused refused
+                && refused.kind() != Frame.Refused.Kind.OTHER
+                && path != null
+                && stage != Stage.ENDED) {
+            receiveExclusion(refused);
+        } else if (stage == Stage.OPEN) {
             receive(frame);
+        } else if (stage == Stage.HELD) {
+            heldFrames.add(frame);
+            channel.config().setAutoRead(false); // limits these frames to those of one read
         } else if (stage == Stage.GREETING && !Tls.hasCommonProtocol(tls())) {
             refuse(
                     "the jpmxcfs versions of the two nodes have no protocol in common; upgrade the older one");
         } else if (stage == Stage.GREETING && isDialled) {
             receiveAnswer(frame);
-        } else if (stage == Stage.GREETING && frame instanceof Frame.Hello hello) {
-            receiveHello(hello);
+        } else if (stage == Stage.GREETING && frame instanceof Frame.Hello first) {
+            hello = first;
+            receiveHello();
         } else if (stage == Stage.ENROLLING && frame instanceof Frame.Enrol enrol) {
             enrol(enrol);
         } else {
@@ -248,20 +270,20 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         }
     }
 
-    private void receiveHello(Frame.Hello hello) {
+    private void receiveHello() {
         Optional<String> objection = links.objection(hello, certifiedNames);
         if (objection.isPresent()) {
             refuse(objection.get());
             return;
         }
-        String host = from.getAddress().getHostAddress();
-        int number = knowsPaths() ? hello.path() : 0;
-        path = links.getOrAdd(hello, host).dialledOn(number, host, hello.port());
-        LinkIdentity self = links.identity;
-        sendNow(
-                new Frame.Welcome(
-                        self.clusterId(), self.nodeId(), self.nodeName(), links.incarnation));
-        open(hello.incarnation());
+        hold(links.getOrAdd(hello, host()), hello.incarnation());
+    }
+
+    private void receiveExclusion(Frame.Refused refused) {
+        String why = RareWarnings.oneLine(Names.toText(refused.text()));
+        isRefused = true;
+        end("the other node refuses this node: " + why);
+        links.exclusion.onRefused(path.peer, why, refused.kind());
     }
 
     private void receiveAnswer(Frame frame) {
@@ -285,19 +307,43 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                                     certifiedNames.get(0),
                                     Integer.toUnsignedLong(welcome.nodeId())));
         } else {
-            open(welcome.incarnation());
+            hold(path.peer, welcome.incarnation());
         }
     }
 
-    private void open(long incarnation) {
+    private void hold(PeerLink peer, long ofPeer) {
+        enter(Stage.HELD);
+        incarnation = ofPeer;
+        exactHeldNanos = System.nanoTime();
+        decoder.allow(FrameCodec.FRAME_BYTES_MAX);
+        peer.admission.onGreeted(this);
+    }
+
+    /** Opens a connection that was held; see {@link PeerLink#onOpened}. */
+    void admit(PeerLink peer, boolean isRestarted) {
+        if (!isDialled) {
+            path = peer.dialledOn(knowsPaths() ? hello.path() : 0, host(), hello.port());
+            LinkIdentity self = links.identity;
+            sendNow(
+                    new Frame.Welcome(
+                            self.clusterId(), self.nodeId(), self.nodeName(), links.incarnation));
+        }
         enter(Stage.OPEN);
         links.unidentified.remove(this);
-        decoder.allow(FrameCodec.FRAME_BYTES_MAX);
         heardNanos = stageNanos;
         pingedNanos = stageNanos - LinkSettings.QUIET_NANOS;
         exactHeardNanos = System.nanoTime();
-        path.peer.onOpened(path, this, incarnation);
+        path.peer.onOpened(path, this, isRestarted);
         tick(); // sends a ping: a peer that has accepted a connection waits for a frame
+        heldFrames.forEach(frame -> channelRead0(null, frame));
+        heldFrames.clear();
+        channel.config().setAutoRead(true);
+    }
+
+    /** Tells a second process of the peer why it is refused, and ends the connection. */
+    void refuseAsSecond(Frame.Refused refusal) {
+        sendNow(refusal);
+        end(isDialled ? "a second process of that node answers at this address" : "");
     }
 
     private void enrol(Frame.Enrol frame) {
@@ -326,6 +372,35 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     boolean isOpen() {
         return stage == Stage.OPEN;
+    }
+
+    boolean isHeld() {
+        return stage == Stage.HELD;
+    }
+
+    /** The random number of the peer's start; known once the connection is held. */
+    long incarnation() {
+        return incarnation;
+    }
+
+    /** The IP address of the other end. */
+    String host() {
+        return NetUtil.toAddressString(from.getAddress());
+    }
+
+    /** Null if the peer has dialled. */
+    LinkAddress dialledAddress() {
+        return isDialled ? path.address() : null;
+    }
+
+    /** The time in the present stage. */
+    long ageNanos() {
+        return links.nanos - stageNanos;
+    }
+
+    /** Whether the peer has answered a ping that was sent after another connection was held. */
+    boolean hasAnsweredSince(PeerConnection newcomer) {
+        return hasPong && exactAnsweredNanos - newcomer.exactHeldNanos >= 0;
     }
 
     boolean isSecuring() {
@@ -526,6 +601,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 answer(ping);
             } else if (frame instanceof Frame.Pong pong) {
                 isPingPending = false;
+                hasPong = true;
+                exactAnsweredNanos = pong.nanos();
                 path.peer.onRoundTrip(System.nanoTime() - pong.nanos());
             } else {
                 misplaced(frame);
@@ -539,6 +616,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private void noteAlive() {
         if (!hasReceived) {
             hasReceived = true;
+            links.exclusion.end(); // an excluded process gets here only if it was dialled
             path.peer.scheduleReview();
         }
         isMessagePending = false;
@@ -558,9 +636,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     void tick() {
         LinkSettings settings = links.settings;
-        long ageNanos = links.nanos - stageNanos;
+        long ageNanos = ageNanos();
         switch (stage) {
-            case SECURING, GREETING, ENROLLING -> {
+            case SECURING, GREETING, HELD, ENROLLING -> {
                 if (isDialled && ageNanos > settings.handshakeNanos()) {
                     end("no answer within " + seconds(settings.handshakeNanos()));
                 } else if (!isDialled && ageNanos > settings.greetingNanos()) {

@@ -41,6 +41,7 @@ final class PeerLink {
     private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final NettyLinks links;
+    final Admission admission;
     private Member member;
     private boolean isMember; // known to be a member, and not only to be of this cluster
     final boolean isLower; // whether this node has the lower id
@@ -48,8 +49,6 @@ final class PeerLink {
     private PeerPath valuePath; // has all published values; null while no path is open
     private boolean isSinglePath; // the peer closes one connection when it accepts another
     private boolean knowsReceipts = true; // until a connection shows an older version
-    private boolean hasIncarnation;
-    private long incarnation; // random number of the newest start
     private long roundTripNanos;
     private boolean linked; // messages pass both ways
     private long linkedAtNanos; // when that has changed
@@ -61,6 +60,7 @@ final class PeerLink {
     /** A peer without a path. */
     PeerLink(NettyLinks links, Member member) {
         this.links = links;
+        this.admission = new Admission(links, this);
         this.member = member;
         this.isLower = Integer.compareUnsigned(links.identity.nodeId(), member.id()) < 0;
         publishStatus();
@@ -119,6 +119,17 @@ final class PeerLink {
         return paths;
     }
 
+    /** The paths to the addresses that the configuration has for the peer. */
+    List<PeerPath> configuredPaths() {
+        return paths.stream()
+                .filter(path -> isMember && path.address() != null && !path.isDetour())
+                .toList();
+    }
+
+    List<PeerConnection> openConnections() {
+        return paths.stream().flatMap(PeerPath::openConnections).toList();
+    }
+
     boolean hasSeveralPaths() {
         return paths.size() > 1;
     }
@@ -135,6 +146,7 @@ final class PeerLink {
 
     void tick() {
         paths.forEach(PeerPath::tick);
+        admission.tick();
         if (hasSeveralPaths() && paths.stream().anyMatch(PeerPath::isUnused)) {
             paths = paths.stream().filter(path -> !path.isUnused()).toList();
         }
@@ -144,21 +156,17 @@ final class PeerLink {
     }
 
     /**
-     * A connection of either side was established. After a restart of the peer, its published
-     * values are void, and connections to the earlier start are dead.
+     * A connection of either side was admitted.
      *
-     * @param newest random number of the peer's start
+     * @param isRestarted whether it leads to another process than the last one did, whose published
+     *     values are void then
      */
-    void onOpened(PeerPath path, PeerConnection fresh, long newest) {
-        boolean isRestarted = hasIncarnation && newest != incarnation;
-        hasIncarnation = true;
-        incarnation = newest;
+    void onOpened(PeerPath path, PeerConnection fresh, boolean isRestarted) {
         isSinglePath = !fresh.knowsPaths();
         knowsReceipts = fresh.knowsReceipts();
         links.knowsRelay.put(member.id(), fresh.knowsRelay());
         if (isRestarted) {
             path.detach(fresh); // so that the listener learns of the interruption
-            paths.forEach(PeerPath::endOpen);
             review();
             notify("the restart", () -> links.listener.restarted(member.id()));
         }
@@ -171,12 +179,14 @@ final class PeerLink {
     }
 
     void onEnded() {
+        admission.scheduleDecision();
         chooseValuePath();
         scheduleReview();
     }
 
     void close() {
         closed = true;
+        admission.close();
         paths.forEach(PeerPath::close);
         links.status.remove(member.id());
         scheduleReview();
@@ -251,10 +261,11 @@ final class PeerLink {
 
     void onRoundTrip(long nanos) {
         roundTripNanos = Math.max(1, nanos);
+        admission.scheduleDecision();
         publishStatus();
     }
 
-    private void notify(String event, Runnable call) {
+    void notify(String event, Runnable call) {
         try {
             call.run();
         } catch (RuntimeException e) {

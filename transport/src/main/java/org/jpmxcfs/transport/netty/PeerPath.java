@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.transport.RareWarnings;
 import org.jpmxcfs.transport.raft.node.LinkStatus;
@@ -115,7 +116,7 @@ final class PeerPath {
     /** Time until the address is to be dialled; unlimited while there is a connection. */
     long restNanos() {
         boolean isServed = connections.stream().anyMatch(this::counts);
-        return address == null || isServed || !peer.mayDial(this)
+        return address == null || isServed || !peer.mayDial(this) || !links.exclusion.mayDial(peer)
                 ? Long.MAX_VALUE
                 : dialAtNanos - links.nanos;
     }
@@ -126,6 +127,18 @@ final class PeerPath {
 
     void dial() {
         connections.add(0, PeerConnection.dial(links, this));
+    }
+
+    /** Dials to learn which process answers here, unless this node has dialled already. */
+    void dialOnce() {
+        if (peer.mayDial(this) && connections.stream().noneMatch(own -> own.isDialled)) {
+            dial();
+        }
+    }
+
+    /** Whether this node has dialled, and that connection is not open yet. */
+    boolean isDialling() {
+        return connections.stream().anyMatch(own -> !own.isOpen());
     }
 
     /** Whether a handshake is under way. Open connections come after one that is not. */
@@ -160,7 +173,8 @@ final class PeerPath {
         boolean isFailure = ended.isDialled && !why.isEmpty();
         failures = openNanos > GOOD_NANOS || !isFailure ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
         // Where this node has dialled, the peer may be unable to.
-        boolean isLeftToPeer = !dialsFirst() && !ended.isDialled && openNanos > 0;
+        boolean isLeftToPeer =
+                !dialsFirst() && !ended.isDialled && ended.isConfirmed() && openNanos > 0;
         dialAtNanos = links.nanos + (isLeftToPeer ? links.settings.patienceNanos() : pauseNanos());
         if (openNanos > GOOD_NANOS) {
             links.log.forget(this);
@@ -176,7 +190,8 @@ final class PeerPath {
 
     private long pauseNanos() {
         long doubled = LinkSettings.RETRY_NANOS_MIN << Math.max(0, failures - 1);
-        long limit = LinkSettings.RETRY_NANOS_MAX * (peer.isUp() ? SPARE_FACTOR : 1);
+        boolean isSpare = peer.isUp() || links.exclusion.isActive();
+        long limit = LinkSettings.RETRY_NANOS_MAX * (isSpare ? SPARE_FACTOR : 1);
         long longest = Math.min(doubled, limit);
         return longest / 2 + links.random.nextLong(longest / 2 + 1);
     }
@@ -186,12 +201,12 @@ final class PeerPath {
         connections.remove(fresh);
     }
 
+    Stream<PeerConnection> openConnections() {
+        return connections.stream().filter(PeerConnection::isOpen);
+    }
+
     void endOpen() {
-        for (PeerConnection connection : List.copyOf(connections)) {
-            if (connection.isOpen()) {
-                connection.end("");
-            }
-        }
+        openConnections().toList().forEach(connection -> connection.end(""));
     }
 
     void close() {

@@ -23,6 +23,7 @@ final class TestNode implements LinkListener, AutoCloseable {
     final Map<String, String> published = new ConcurrentHashMap<>(); // "1/key" to value
     final Queue<Integer> restarted = new ConcurrentLinkedQueue<>();
     final Queue<String> changes = new ConcurrentLinkedQueue<>(); // "1 up", "1 down"
+    final Map<Integer, String> duplicated = new ConcurrentHashMap<>(); // the newest warning
     volatile boolean listenerThrows;
     final LoopThread loop;
     final NettyLinks links;
@@ -48,7 +49,7 @@ final class TestNode implements LinkListener, AutoCloseable {
         this(identity, address, 0, Times.patient(), TestNode::echo);
     }
 
-    private TestNode(
+    TestNode(
             LinkIdentity identity,
             String address,
             int port,
@@ -142,6 +143,11 @@ final class TestNode implements LinkListener, AutoCloseable {
         restarted.add(member);
         published.keySet().removeIf(key -> key.startsWith(member + "/"));
         throwIfAsked();
+    }
+
+    @Override
+    public void duplicated(int member, String warning) {
+        duplicated.put(member, warning);
     }
 
     @Override

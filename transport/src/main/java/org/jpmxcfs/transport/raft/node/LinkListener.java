@@ -12,6 +12,13 @@ public interface LinkListener {
     /** A member has restarted since it was last connected: its published values are void. */
     default void restarted(int member) {}
 
+    /**
+     * A second process claims to be a member, and is refused.
+     *
+     * @param warning one line with both addresses; empty when the process has stopped trying
+     */
+    default void duplicated(int member, String warning) {}
+
     /** {@link LinkStatus#isUp} of a member has changed. */
     default void changed(int member, boolean isUp) {}
 }

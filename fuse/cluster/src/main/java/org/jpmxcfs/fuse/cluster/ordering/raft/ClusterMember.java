@@ -87,6 +87,8 @@ public final class ClusterMember extends ClusterOrdering {
     private final Rejoin rejoin;
     private final MemberExchange exchange;
     private volatile NettyLinks links; // null before begin() and after it failed
+    private final SecondProcesses secondProcesses =
+            new SecondProcesses(value -> links.publish(SecondProcesses.KEY, value));
 
     /**
      * Creates a member that has not begun; journal and materializer remain the caller's.
@@ -211,7 +213,9 @@ public final class ClusterMember extends ClusterOrdering {
     protected boolean isConnecting() {
         Map<Integer, LinkStatus> others = linkStatus();
         long failed = others.values().stream().filter(link -> !link.fault().isEmpty()).count();
-        return sequencer.trouble().isEmpty() && 2 * failed < others.size() + 1;
+        return sequencer.trouble().isEmpty()
+                && exclusionTrouble().isEmpty()
+                && 2 * failed < others.size() + 1;
     }
 
     /** Hands leadership over where possible, then stops; within some seconds. */
@@ -314,9 +318,7 @@ public final class ClusterMember extends ClusterOrdering {
 
     @Override
     public void moveLeader() throws RefusedException {
-        Map<Integer, LinkStatus> linked = linkStatus();
-        LeaderMove.requirePossible(
-                sequencer.status(), id -> linked.containsKey(id) && linked.get(id).isUp());
+        LeaderMove.requirePossible(sequencer.status(), this::isLinked);
         if (!sequencer.transferLeadership()) {
             throw new RefusedException(
                     "no other member has caught up in time to take over as leader",
@@ -335,6 +337,15 @@ public final class ClusterMember extends ClusterOrdering {
     private Map<Integer, LinkStatus> linkStatus() {
         NettyLinks present = links;
         return present == null ? Map.of() : present.status();
+    }
+
+    private boolean isLinked(int member) {
+        LinkStatus link = linkStatus().get(member);
+        return link != null && link.isUp();
+    }
+
+    private Optional<String> exclusionTrouble() {
+        return Optional.ofNullable(links).flatMap(NettyLinks::exclusionTrouble);
     }
 
     @Override
@@ -378,11 +389,15 @@ public final class ClusterMember extends ClusterOrdering {
             return ofConfig;
         }
         String ofAddress = addressTrouble();
-        return ofAddress.isEmpty() ? present.dateTrouble().orElse("") : ofAddress;
+        return exclusionTrouble()
+                .or(() -> Optional.of(ofAddress).filter(text -> !text.isEmpty()))
+                .or(() -> secondProcesses.warning(this::isLinked))
+                .or(present::dateTrouble)
+                .orElse("");
     }
 
     private String addressTrouble() {
-        return sequencer.isQuorate()
+        return sequencer.isQuorate() || exclusionTrouble().isPresent()
                 ? ""
                 : addresses.trouble(identity.link().nodeName(), linkStatus().values());
     }
@@ -453,6 +468,7 @@ public final class ClusterMember extends ClusterOrdering {
             switch (key) {
                 case AddressProposals.PROPOSAL_KEY -> proposals.onProposal(from, value);
                 case AddressProposals.ANSWER_KEY -> proposals.onAnswer(from, value);
+                case SecondProcesses.KEY -> secondProcesses.onPublished(from, value);
                 default -> exchange.received(from, key, value);
             }
         }
@@ -460,6 +476,12 @@ public final class ClusterMember extends ClusterOrdering {
         @Override
         public void restarted(int member) {
             exchange.restarted(member);
+            secondProcesses.onRestarted(member);
+        }
+
+        @Override
+        public void duplicated(int member, String warning) {
+            secondProcesses.onNoticed(member, warning);
         }
 
         @Override

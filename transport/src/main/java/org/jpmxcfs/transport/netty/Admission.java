@@ -1,0 +1,148 @@
+package org.jpmxcfs.transport.netty;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jpmxcfs.log.model.LinkAddress;
+import org.jpmxcfs.log.model.Names;
+
+/**
+ * Decides which process speaks for a member. For the loop thread.
+ *
+ * <p>A copy of a member's disk has its key and id, so only the incarnation tells two processes
+ * apart. All open connections to a member belong to one incarnation. A connection of another one is
+ * held until the first of these rules applies:
+ *
+ * <ol>
+ *   <li>No connection of the present process is left: the newcomer is admitted, as after a restart.
+ *       A ping ends the dead connections that a power failure leaves behind.
+ *   <li>The newcomer has answered at the member's configured address, and the present process has
+ *       only dialled in: the newcomer takes its place. This node dials that address to find out.
+ *   <li>The present process has answered the ping: the newcomer is refused.
+ * </ol>
+ *
+ * <p>{@link Exclusion} is what the refused process does.
+ */
+final class Admission {
+    /** A second process is reported for this multiple of {@link LinkSettings#strandedNanos}. */
+    private static final int WARNING_FACTOR = 3;
+
+    private final NettyLinks links;
+    private final PeerLink peer;
+    private final List<PeerConnection> held = new ArrayList<>();
+    private OptionalLong incarnation = OptionalLong.empty(); // of the present process
+    private LinkAddress answeredAt; // the configured address where it has answered; null for none
+    private String warning = "";
+    private long refusedNanos;
+
+    Admission(NettyLinks links, PeerLink peer) {
+        this.links = links;
+        this.peer = peer;
+    }
+
+    /** A process has identified itself as the member, on a connection of either side. */
+    void onGreeted(PeerConnection fresh) {
+        held.add(fresh);
+        decide();
+        if (fresh.isHeld() && !isAtConfiguredAddress()) {
+            peer.configuredPaths().forEach(PeerPath::dialOnce);
+        }
+    }
+
+    /** A connection has ended or answered. Not at once: the caller may be {@link #decide}. */
+    void scheduleDecision() {
+        if (!held.isEmpty()) {
+            links.loop.execute(this::decide);
+        }
+    }
+
+    void tick() {
+        decide();
+        if (links.nanos - refusedNanos > WARNING_FACTOR * links.settings.strandedNanos()) {
+            setWarning("");
+        }
+    }
+
+    void close() {
+        held.forEach(connection -> connection.end(""));
+        setWarning("");
+    }
+
+    private void decide() {
+        for (PeerConnection newcomer : List.copyOf(held)) {
+            if (newcomer.isHeld()) {
+                decide(newcomer);
+            }
+        }
+        held.removeIf(connection -> !connection.isHeld());
+    }
+
+    private void decide(PeerConnection newcomer) {
+        List<PeerConnection> present = peer.openConnections();
+        if (newcomer.isDialled && links.exclusion.isActive()) {
+            newcomer.end("this node is refused as a second process");
+        } else if (present.isEmpty() || isPresent(newcomer)) {
+            admit(newcomer);
+        } else if (isConfigured(newcomer.dialledAddress()) && !isAtConfiguredAddress()) {
+            Frame.Refused refusal = refusal(newcomer, Frame.Refused.Kind.COPY);
+            present.forEach(connection -> connection.refuseAsSecond(refusal));
+            admit(newcomer);
+        } else if (present.stream().noneMatch(other -> other.hasAnsweredSince(newcomer))) {
+            present.forEach(PeerConnection::ping);
+        } else if (isAtConfiguredAddress()) {
+            refuse(newcomer, present.get(0), Frame.Refused.Kind.COPY);
+        } else if (peer.configuredPaths().stream().noneMatch(PeerPath::isDialling)
+                || newcomer.ageNanos() > links.settings.silenceNanos()) {
+            refuse(newcomer, present.get(0), Frame.Refused.Kind.SECOND);
+        }
+    }
+
+    private boolean isPresent(PeerConnection connection) {
+        return incarnation.equals(OptionalLong.of(connection.incarnation()));
+    }
+
+    private boolean isAtConfiguredAddress() {
+        return isConfigured(answeredAt);
+    }
+
+    private boolean isConfigured(LinkAddress address) {
+        return peer.configuredPaths().stream().anyMatch(path -> path.address().equals(address));
+    }
+
+    private void admit(PeerConnection newcomer) {
+        boolean isRestarted = incarnation.isPresent() && !isPresent(newcomer);
+        incarnation = OptionalLong.of(newcomer.incarnation());
+        if (isConfigured(newcomer.dialledAddress())) {
+            answeredAt = newcomer.dialledAddress();
+        } else if (isRestarted) {
+            answeredAt = null;
+        }
+        newcomer.admit(peer, isRestarted);
+        scheduleDecision(); // of its other connections
+    }
+
+    private void refuse(PeerConnection newcomer, PeerConnection present, Frame.Refused.Kind kind) {
+        String text =
+                "a second process at %s claims to be %s, and is refused while the one at %s answers; switch off the machine that is a copy"
+                        .formatted(newcomer.host(), peer.member().name(), present.host());
+        newcomer.refuseAsSecond(refusal(present, kind));
+        links.log.warn(this, text);
+        refusedNanos = links.nanos;
+        setWarning(text);
+    }
+
+    private Frame.Refused refusal(PeerConnection winner, Frame.Refused.Kind kind) {
+        String text = "another process runs as " + peer.member().name() + " at " + winner.host();
+        return new Frame.Refused(Names.ofText(text), kind);
+    }
+
+    private void setWarning(String text) {
+        if (!text.equals(warning)) {
+            warning = text;
+            if (text.isEmpty()) {
+                links.log.forget(this);
+            }
+            peer.notify("a copy", () -> links.listener.duplicated(peer.member().id(), text));
+        }
+    }
+}
