@@ -41,13 +41,31 @@ class FullDiskMarkTest {
             Path backup = Files.createLink(disk.path().resolve("backup"), file);
             String backedUp = Files.readString(backup);
 
-            disk.fill();
-            marks.rejoin();
-            Files.delete(disk.path().resolve("ballast"));
-            marks.rejoin();
+            for (int i = 0; i < 3; i++) {
+                disk.fill();
+                marks.rejoin();
+            }
 
             assertTrue(MarkFile.open(file).isNewcomer());
             assertEquals(backedUp, Files.readString(backup));
+        }
+    }
+
+    @Test
+    void shouldKeepItsSpaceThroughCrashesBetweenTheRenamesOfAnExchange() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 1)) {
+            Path file = disk.path().resolve("mark.json");
+            MarkFile.join(file);
+
+            for (long index : List.of(1L, 2L, 3L)) {
+                Files.move(
+                        file.resolveSibling("mark.json.spare"),
+                        file.resolveSibling("mark.json.replaced"));
+                disk.fill();
+                MarkFile.found(file, markAt(index));
+
+                assertEquals(markAt(index), MarkFile.open(file).mark());
+            }
         }
     }
 

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.slf4j.Logger;
@@ -14,36 +16,59 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A small file that can be replaced atomically on a full disk, unless the file system is
- * copy-on-write. A spare file beside it holds the space. On a full disk the two files exchange
+ * copy-on-write. Spare files beside it hold the space. On a full disk the file and a spare exchange
  * their blocks, because another program could take any block that was freed in between.
+ *
+ * <p>The blocks of a file with a second hard link belong to a backup, so replacing that file uses
+ * up one spare. The second spare serves the later writes.
  */
 final class ReservedFile {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);
 
     private final Path file;
-    private final Path spare;
+    private final List<Path> spares;
     private final Path replaced; // a second name of the file during an exchange
 
     ReservedFile(Path file) {
         this.file = file;
-        this.spare = file.resolveSibling(file.getFileName() + ".spare");
-        this.replaced = file.resolveSibling(file.getFileName() + ".replaced");
+        this.spares = List.of(beside(file, ".spare"), beside(file, ".spare2"));
+        this.replaced = beside(file, ".replaced");
+    }
+
+    private static Path beside(Path file, String suffix) {
+        return file.resolveSibling(file.getFileName() + suffix);
     }
 
     /** As {@link DurableFiles#replace}. */
     void replace(byte[] content) throws IOException {
         try {
             DurableFiles.replace(file, content);
-            reserve(2 * content.length);
+            spares.forEach(spare -> reserve(spare, 2 * content.length));
         } catch (IOException e) {
-            if (!SystemError.isDiskFull(e) || Files.notExists(spare)) {
+            if (!SystemError.isDiskFull(e)) {
                 throw e;
             }
-            exchangeWithSpare(content);
+            settleInterruptedExchange();
+            exchange(
+                    spares.stream().filter(Files::exists).findFirst().orElseThrow(() -> e),
+                    content);
         }
     }
 
-    private void reserve(int bytes) {
+    /** A crash between the two renames of an exchange leaves the spare under the wrong name. */
+    private void settleInterruptedExchange() throws IOException {
+        Optional<Path> missing = spares.stream().filter(Files::notExists).findFirst();
+        if (missing.isPresent() && Files.exists(replaced) && !hasOtherName(replaced)) {
+            DurableFiles.move(replaced, missing.get());
+        }
+        Files.deleteIfExists(replaced);
+    }
+
+    private static boolean hasOtherName(Path path) throws IOException {
+        return (int) Files.getAttribute(path, "unix:nlink") > 1;
+    }
+
+    private static void reserve(Path spare, int bytes) {
         long missingBytes = bytes - spare.toFile().length();
         try {
             if (missingBytes > 0) {
@@ -54,14 +79,12 @@ final class ReservedFile {
         }
     }
 
-    private void exchangeWithSpare(byte[] content) throws IOException {
+    private void exchange(Path spare, byte[] content) throws IOException {
         try (RandomAccessFile next = new RandomAccessFile(spare.toFile(), "rw")) {
             next.write(content);
             next.setLength(content.length);
         }
-        Files.deleteIfExists(replaced);
-        if ((int) Files.getAttribute(file, "unix:nlink") > 1) {
-            // A backup made of hard links shares the file's blocks, so they must not be reused.
+        if (hasOtherName(file)) {
             DurableFiles.move(spare, file);
             return;
         }
