@@ -209,16 +209,18 @@ public final class HealthReport {
         member.clockTrouble().ifPresent(text -> add(Level.WARNING, text));
         Long certificateEnd = member.report().certificateEndTime();
         if (certificateEnd != null) {
-            addCertificate(name, Duration.ofSeconds(certificateEnd - nowSeconds).toDays());
+            addCertificate(name, Duration.ofSeconds(certificateEnd - nowSeconds));
         }
     }
 
-    private void addCertificate(String name, long days) {
+    private void addCertificate(String name, Duration left) {
+        long days = left.toDays();
         if (days < CERTIFICATE_WARNING_DAYS) {
+            String end = left.isNegative() ? "has expired" : "ends in " + Plural.of(days, "day");
             add(
                     days < CERTIFICATE_CRITICAL_DAYS ? Level.CRITICAL : Level.WARNING,
-                    "the certificate of %s ends in %d days; restart jpmxcfs there, which renews it"
-                            .formatted(name, days));
+                    "the certificate of %s %s; restart jpmxcfs there, which renews it"
+                            .formatted(name, end));
         }
     }
 

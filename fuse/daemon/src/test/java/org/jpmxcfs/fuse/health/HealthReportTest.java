@@ -186,6 +186,20 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldSayThatACertificateHasExpired() throws Exception {
+        add(
+                "{'quorate':true,'members':[{'name':'node3','online':true,'certificateEndTime':%d}]}"
+                        .formatted(NOW - 1));
+
+        assertEquals(
+                List.of(
+                        new Finding(
+                                Level.CRITICAL,
+                                "the certificate of node3 has expired; restart jpmxcfs there, which renews it")),
+                report.findings());
+    }
+
+    @Test
     void shouldWarnWhenTheLastGoodBackupIsTooOld() {
         report.addBackup(backup(NOW - 30 * DAY, NOW - 2 * DAY, null), NOW);
         assertEquals(List.of(), report.findings());

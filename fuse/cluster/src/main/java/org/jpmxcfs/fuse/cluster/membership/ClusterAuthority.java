@@ -50,8 +50,16 @@ public record ClusterAuthority(SharedFiles files, InstantSource clock) {
         return Pem.certificate(PATH, text(PATH));
     }
 
+    /**
+     * The authority, with a renewed certificate if the one in the tree ends within a year. No
+     * certificate outlasts its issuer, and a starting node cannot wait for a change of the tree.
+     */
     Authority load() throws IOException {
-        return Authority.of(Pem.privateKey(KEY_PATH, text(KEY_PATH)), certificate(), RANDOM);
+        Authority stored =
+                Authority.of(Pem.privateKey(KEY_PATH, text(KEY_PATH)), certificate(), RANDOM);
+        return Certificates.isRenewalDue(stored.certificate(), clock)
+                ? stored.renewed(clock)
+                : stored;
     }
 
     /** Makes an authority with a new key if the tree has none; returns whether it did. */
@@ -68,7 +76,7 @@ public record ClusterAuthority(SharedFiles files, InstantSource clock) {
         if (files.read(PATH).isEmpty() || !Certificates.isRenewalDue(certificate(), clock)) {
             return false;
         }
-        files.replace(PATH, ascii(Pem.of(load().renewed(clock).certificate())));
+        files.replace(PATH, ascii(Pem.of(load().certificate())));
         return true;
     }
 

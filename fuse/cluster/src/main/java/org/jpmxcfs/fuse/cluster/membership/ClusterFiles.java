@@ -258,9 +258,6 @@ public record ClusterFiles(DataDirectory data) {
         }
         Authority issuer = issuer(link, authority);
         X509Certificate next = issuer.renew(link.certificate(), authority.clock());
-        if (!next.getNotAfter().after(link.certificate().getNotAfter())) {
-            return false; // the authority itself ends then
-        }
         replace(AUTHORITY, Pem.of(issuer.certificate()));
         replace(CERTIFICATE, Pem.of(next));
         return true;

@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.pki.Authority;
+import org.jpmxcfs.transport.pki.Certificates;
 import org.jpmxcfs.transport.pki.Keys;
 import org.jpmxcfs.transport.pki.Pem;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
@@ -132,14 +133,15 @@ class ClusterFilesTest {
 
             // when the authority ends, too
             assertFalse(after11.renewIfDue());
-            assertFalse(files.renewIfDue(after20), "not longer than the authority");
-            assertTrue(after20.renewIfDue());
             assertTrue(files.renewIfDue(after20));
+            assertTrue(after20.renewIfDue());
 
-            // then
+            // then one start was enough, which renews the member before the tree can change
             LinkIdentity link = files.load().link();
             link.certificate().checkValidity(Date.from(in(29).instant()));
-            assertEquals(after20.certificate(), link.authority());
+            link.authority().checkValidity(Date.from(in(29).instant()));
+            assertTrue(Certificates.isIssuedBy(link.certificate(), after20.certificate()));
+            assertFalse(files.renewIfDue(after20));
         }
     }
 
