@@ -35,13 +35,12 @@ final class WalSpaceCheck {
 
     private WalSpaceCheck() {}
 
-    /** Refuses to open a database if there is no space for its index. */
+    /**
+     * Refuses to open a database if there is no space for its index. An index that exists does not
+     * help: the first connection truncates it, and builds it again.
+     */
     static void requireForOpening(Path file) throws SQLException {
-        if (Files.exists(DatabaseFiles.beside(file, "-shm"))) {
-            requireForChange(file);
-        } else {
-            require(file, OPENING_BYTES);
-        }
+        require(file, OPENING_BYTES);
     }
 
     /** Whether an index that exists can be changed, as a checkpoint does. */
@@ -73,15 +72,8 @@ final class WalSpaceCheck {
 
     private static void require(Path file, long bytes) throws SQLException {
         Path directory = directory(file);
-        if (hasPlenty(directory)) {
-            return;
-        }
-        boolean isRefused =
-                DiskSpace.isCopyOnWrite(directory)
-                        ? !hasSpace(file, bytes)
-                        : directory.toFile().getFreeSpace() < bytes
-                                && mayHaveSmallBlocks(directory);
-        if (isRefused) {
+        if (!hasSpace(file, bytes)
+                && (DiskSpace.isCopyOnWrite(directory) || mayHaveSmallBlocks(directory))) {
             throw full();
         }
     }

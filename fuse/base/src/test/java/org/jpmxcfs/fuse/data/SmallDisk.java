@@ -17,6 +17,14 @@ record SmallDisk(Path path) implements AutoCloseable {
                 "the right to mount");
     }
 
+    /** Has blocks of 1 KiB, and calls about 2 MiB free that nobody can write. */
+    static SmallDisk smallBlocks(Path parent) throws IOException {
+        return mount(
+                parent,
+                "truncate -s 100M image && mkfs.ext4 -q -b 1024 -m 0 image && mount -o loop image disk",
+                "mkfs.ext4 and loop devices");
+    }
+
     /** About 80 MiB of it are for data. */
     static SmallDisk btrfs(Path parent) throws IOException {
         return mount(
@@ -35,6 +43,12 @@ record SmallDisk(Path path) implements AutoCloseable {
     void fill() throws IOException {
         String script = "for round in 1 2 3; do cat /dev/zero >>disk/ballast; sync -f disk; done";
         assertEquals(0, run(script));
+    }
+
+    /** As {@link #fill}, and also takes the blocks that are too few for a large write. */
+    void fillToLastBlock() throws IOException {
+        fill();
+        assertEquals(0, run("dd if=/dev/zero of=disk/rest bs=512; sync -f disk"));
     }
 
     /** Takes the free space except for some bytes. */
