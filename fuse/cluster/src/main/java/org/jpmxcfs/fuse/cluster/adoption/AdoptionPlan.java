@@ -4,21 +4,18 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.firewall.PortRules;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
-import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -100,31 +97,22 @@ public record AdoptionPlan(
             GuestIds ids,
             SharedFiles now)
             throws IOException {
-        Map<GuestPath, GuestDefinition> present = new LinkedHashMap<>();
-        for (GuestPath path : ids.paths()) {
-            now.read(path.toString())
-                    .ifPresent(config -> present.put(path, GuestDefinition.of(config)));
-        }
+        PresentGuests present = new PresentGuests(ids, now);
         Set<Long> wanted = all.stream().map(FormerGuest::id).collect(Collectors.toSet());
         List<AdoptedGuest> guests = new ArrayList<>();
         for (FormerGuest former : all) {
+            boolean isDecided = decided.contains(former.formerPath().id());
             FormerGuest guest =
-                    decided.contains(former.formerPath().id()) ? former.besides(present) : former;
+                    isDecided && present.hasUidOf(former) ? former.withoutUid() : former;
             FormerGuest next = guest.withStorages(storages);
             Optional<GuestPath> holder = ids.holder(guest.id());
             Optional<GuestPath> same =
-                    Stream.concat(
-                                    holder.stream(),
-                                    present.keySet().stream()
-                                            .filter(path -> !wanted.contains(path.id())))
-                            .filter(present::containsKey)
-                            .filter(path -> next.isAt(path, present.get(path)))
-                            .findFirst();
-            Optional<GuestPath> copy =
-                    present.keySet().stream()
-                            .filter(path -> !decided.contains(guest.formerPath().id()))
-                            .filter(path -> next.config().hasSameIdentity(present.get(path)))
-                            .findFirst();
+                    holder.filter(path -> present.isAt(path, next))
+                            .or(
+                                    () ->
+                                            present.renumbered(
+                                                    next, path -> !wanted.contains(path.id())));
+            Optional<GuestPath> copy = isDecided ? Optional.empty() : present.copyOf(next.config());
             if (same.isPresent()) {
                 FormerGuest found =
                         new FormerGuest(guest.formerPath(), same.get().id(), guest.config());

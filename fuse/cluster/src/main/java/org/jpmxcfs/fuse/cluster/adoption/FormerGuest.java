@@ -114,14 +114,8 @@ public record FormerGuest(GuestPath formerPath, long id, GuestDefinition config)
                 || path.node().equals(formerPath.node()) && !haveUuids && !isOther;
     }
 
-    /** This guest without its uid, if one of these has that under another id. */
-    FormerGuest besides(Map<GuestPath, GuestDefinition> guests) {
-        boolean isTaken =
-                config.uid().isPresent()
-                        && guests.entrySet().stream()
-                                .filter(other -> other.getKey().id() != id)
-                                .anyMatch(other -> other.getValue().uid().equals(config.uid()));
-        String text = isTaken ? GuestIdentity.NONE.writtenInto(config.text()) : config.text();
+    FormerGuest withoutUid() {
+        String text = GuestIdentity.NONE.writtenInto(config.text());
         return new FormerGuest(formerPath, id, new GuestDefinition(text));
     }
 

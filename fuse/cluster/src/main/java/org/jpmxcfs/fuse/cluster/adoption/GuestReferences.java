@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cluster.adoption.AdoptionPlan.AdoptedGuest;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.ProtectedPaths;
@@ -189,9 +191,12 @@ final class GuestReferences {
             files.remove(guest.formerPath().toString());
             files.remove(guest.formerPath().firewall());
         }
+        Map<String, List<FileEdit>> byPath =
+                edits.stream().collect(Collectors.groupingBy(FileEdit::path));
         List<String> leftOut = new ArrayList<>();
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
-            leftOutOf(file.getKey(), file.getValue(), edits).ifPresent(leftOut::add);
+            List<FileEdit> ofFile = byPath.getOrDefault(file.getKey(), List.of());
+            leftOutOf(file.getKey(), file.getValue(), ofFile).ifPresent(leftOut::add);
         }
         return leftOut;
     }
@@ -201,7 +206,7 @@ final class GuestReferences {
             throws IOException {
         Optional<byte[]> after = now.read(path);
         for (FileEdit edit : edits) {
-            after = edit.path().equals(path) ? Optional.of(edit.merge().of(after)) : after;
+            after = Optional.of(edit.merge().of(after));
         }
         if (before.length == 0 || Arrays.equals(before, after.orElse(null))) {
             return Optional.empty();
@@ -264,8 +269,11 @@ final class GuestReferences {
     private boolean concerns(String path, Section section) {
         Set<Named> names = References.names(path, section);
         return names.contains(new Named(Target.NODE, node))
-                || guests.keySet().stream()
-                        .anyMatch(id -> names.contains(new Named(Target.GUEST, id)));
+                || names.stream()
+                        .anyMatch(
+                                named ->
+                                        named.target() == Target.GUEST
+                                                && guests.containsKey(named.name()));
     }
 
     /** Whether a section is a backup job for all guests, or for a pool with guests that come. */
@@ -401,7 +409,8 @@ final class GuestReferences {
         String ended = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
         List<String> next = new ArrayList<>(List.of(ended.split("\n", -1)));
         List<UserFile.Entry> known = pools(present);
-        List<String> settled = known.stream().flatMap(pool -> pool.items("vms").stream()).toList();
+        Set<String> settled = new HashSet<>();
+        known.forEach(pool -> settled.addAll(pool.items("vms")));
         for (UserFile.Entry pool : pools(former.read(USERS))) {
             List<String> ids = new ArrayList<>(adoptedIds(pool));
             ids.removeAll(settled);

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.jpmxcfs.fuse.cluster.adoption.AdoptionPlan.State;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
@@ -514,6 +517,29 @@ class AdoptionPlanTest {
         // then
         assertEquals(CONTAINER, read("nodes/node2/lxc/301.conf"));
         assertEquals(identity.replace("aaaaa", "zzzzz"), read("nodes/node2/lxc/302.conf"));
+    }
+
+    /** Comparing each guest with each guest allocates gigabytes, in matches of patterns. */
+    @Test
+    void shouldNotCompareEachGuestWithEachGuestOfTheCluster() throws IOException {
+        long few = bytesToPlan(1_000, 1_050);
+        long fourTimesAsMany = bytesToPlan(1_050, 1_200);
+
+        assertTrue(fourTimesAsMany < 8 * few, few + " bytes, then " + fourTimesAsMany);
+    }
+
+    /** Adds guests to both trees, and returns how much memory the plan allocates. */
+    private long bytesToPlan(int firstId, int endId) throws IOException {
+        String config = "scsi0: nas:vm-%d-disk-0\nsmbios1: uuid=%s\n";
+        String path = "nodes/%s/qemu-server/%d.conf";
+        for (int id = firstId; id < endId; id++) {
+            write(old, path.formatted("node2", id), config.formatted(id, new UUID(0, id)));
+            write(now, path.formatted("node1", 2 * id), config.formatted(2 * id, new UUID(1, id)));
+        }
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        plan(Map.of());
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
     private void assertRefused(String part, Map<Long, Long> renumbering) {
