@@ -15,23 +15,28 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.adoption.AdoptionTask;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
+import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.Invitations;
 import org.jpmxcfs.fuse.cluster.membership.MemberEnrolment;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.cluster.membership.Token;
+import org.jpmxcfs.fuse.cluster.separation.NodeSeparation;
+import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -41,6 +46,8 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -59,6 +66,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code cluster join} against the links and the desk of a member in the same process. */
 class ClusterJoinTest {
+    private static final String TREE_ID = "a".repeat(20);
+
     @TempDir Path dir;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -362,6 +371,99 @@ class ClusterJoinTest {
         assertTrue(both.err().contains("--renumber has no effect"), both.toString());
         assertEquals(List.of("node1"), names());
         assertTrue(Files.exists(home.resolve("config.db")));
+    }
+
+    @Test
+    void shouldBringOnlyTheGuestsThatAFormerMemberHasCreatedAlone() throws Exception {
+        // given a cluster that has rescued guest 100, and has destroyed 101 and 102
+        DataDirectory data = formerMember(false);
+        writeGuest(tree, "node1", 100, 100);
+        try (StoppedNode alone = StoppedNode.open(data, line -> {})) {
+            writeGuest(alone.files(), "node2", 102, 999);
+            writeGuest(alone.files(), "node2", 103, 103);
+        }
+
+        // when
+        String token = token("node2", Certificates.fingerprint(member.link().authority()));
+        CommandRun joined = join("node2", token, "--yes", "--port=6000");
+        try (BackgroundTask task = AdoptionTask.of(data, "node2", tree)) {
+            task.start();
+            Until.holds("the guests are there", () -> NodeRecord.of(data).adoption() == null);
+        }
+
+        // then
+        assertEquals(0, joined.status(), joined.err());
+        assertTrue(joined.out().startsWith("2 guests from this node's earlier"), joined.out());
+        assertFalse(joined.out().contains("only in the backup"), joined.out());
+        assertEquals(
+                Set.of("102.conf", "103.conf"), Set.copyOf(tree.list("nodes/node2/qemu-server")));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldRecognizeItsClusterByTheIdAndNotByNames() throws Exception {
+        // given tokens of clusters with other CAs, as after a recovery
+        formerMember(false);
+
+        // when
+        String same = join("node2", tokenOfTree(TREE_ID)).out();
+        String replaced = join("node2", tokenOfTree(TREE_ID), "--replace").out();
+        String other = join("node2", tokenOfTree("b".repeat(20))).out();
+
+        // then
+        assertTrue(same.contains("which has no new guests"), same);
+        assertTrue(replaced.startsWith("33 guests will be backed up"), replaced);
+        assertTrue(other.contains("\n3 guests will be added"), other);
+        assertTrue(other.contains("219.conf\nand 10 more guests\n"), other);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldBringAllItsGuestsAfterASeparation() throws Exception {
+        formerMember(true);
+
+        String shown = join("node2", tokenOfTree(TREE_ID)).out();
+
+        assertTrue(shown.contains("\n3 guests will be added"), shown);
+    }
+
+    /** A node that has left the cluster, which had 3 guests on node2 and 30 on node1. */
+    private DataDirectory formerMember(boolean isPurged) throws IOException {
+        DataDirectory data = new DataDirectory(Files.createDirectory(dir.resolve("node2")));
+        try (StoppedNode node = StoppedNode.open(data, line -> {})) {
+            SequencedFiles files = node.files();
+            for (String path : List.of(CorosyncConf.PATH, ClusterAuthority.PATH)) {
+                files.makeDirectoriesAbove(path);
+                files.replace(path, tree.read(path).orElseThrow());
+            }
+            files.replace("cluster-id", (TREE_ID + "\n").getBytes(UTF_8));
+            for (int id = 100; id <= 102; id++) {
+                writeGuest(files, "node2", id, id);
+            }
+            for (int id = 200; id < 230; id++) {
+                writeGuest(files, "node1", id, id);
+            }
+        }
+        JournalConfig config = JournalConfig.of(data.journal(), BootId.read());
+        try (ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system())) {
+            journal.saveCommitted(journal.lastIndex());
+        }
+        new NodeSeparation(dir, data, Instant.now(), line -> {}).leave("node2", isPurged);
+        return data;
+    }
+
+    private static void writeGuest(SharedFiles files, String node, int id, int uuid)
+            throws IOException {
+        String path = "nodes/%s/qemu-server/%d.conf".formatted(node, id);
+        files.makeDirectoriesAbove(path);
+        files.replace(path, "smbios1: uuid=%s\n".formatted(new UUID(0, uuid)).getBytes(UTF_8));
+    }
+
+    private String tokenOfTree(String treeId) {
+        byte[] authority = new byte[Certificates.FINGERPRINT_BYTES];
+        byte[] secret = new byte[Invitations.SECRET_BYTES];
+        return new Token("node2", "127.0.0.1", address.getPort(), authority, secret, null, treeId)
+                .toText();
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
@@ -322,7 +323,7 @@ class NodeCommandTest {
         NodeRecord.change(
                 data,
                 now ->
-                        FormerTree.putAside(data, now, aside, true, Map.of())
+                        FormerTree.putAside(data, now, aside, true, Map.of(), Set.of())
                                 .with(new NodeState.Member(false)));
         Files.createDirectory(data.cluster());
 

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.data.NodeState.Configured;
 import org.jpmxcfs.fuse.data.NodeState.Joining;
@@ -65,8 +66,13 @@ public record NodeRecord(
      * @param from its directory
      * @param hasGuests whether its guests are to come into the tree of the cluster
      * @param renumbering new ids by old ones
+     * @param skipped ids of guests that do not come, because the node had them from this cluster
      */
-    public record Adoption(String from, Boolean hasGuests, Map<Long, Long> renumbering) {
+    public record Adoption(
+            String from,
+            Boolean hasGuests,
+            Map<Long, Long> renumbering,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<Long> skipped) {
         /** What an administrator does if the guests are not wanted in the cluster. */
         public static final String DISMISSAL = "run 'jpmxcfs node adopt --forget'";
 
@@ -79,6 +85,7 @@ public record NodeRecord(
             from = from == null ? "" : from;
             hasGuests = hasGuests == null || hasGuests; // once it was written only for guests
             renumbering = renumbering == null ? Map.of() : Map.copyOf(renumbering);
+            skipped = skipped == null ? Set.of() : Set.copyOf(skipped);
         }
     }
 

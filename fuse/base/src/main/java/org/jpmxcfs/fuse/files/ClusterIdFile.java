@@ -39,6 +39,14 @@ public final class ClusterIdFile {
         return entry != null && entry.parent() == 0 && entry.name().equals(PATH);
     }
 
+    /** The id in a tree; empty if the file is missing or invalid. */
+    public static Optional<String> read(SharedFiles files) throws IOException {
+        return files.readIfFile(PATH)
+                .map(Names::ofBytes)
+                .filter(VALID.asMatchPredicate())
+                .map(String::strip);
+    }
+
     /** Whether the file is missing or invalid. A directory in its place is left alone. */
     public static boolean isDue(Tree tree) {
         Attributes entry = tree.find(AT);

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
@@ -128,7 +129,7 @@ class CommandCrashIT {
                             new ClusterIdentity("home", link, "127.0.0.1", 7000),
                             MarkFile::join,
                             Optional.empty(),
-                            now -> FormerTree.putAside(data, now, aside, true, Map.of()));
+                            now -> FormerTree.putAside(data, now, aside, true, Map.of(), Set.of()));
         } finally {
             held.close();
         }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
@@ -205,7 +206,7 @@ class NodeRenameTest {
     @Test
     void shouldRefuseWhileGuestsAreStillToCome() throws Exception {
         DataDirectory data = StoppedMachine.data(machine);
-        NodeRecord.Adoption guests = new NodeRecord.Adoption("before", true, Map.of());
+        NodeRecord.Adoption guests = new NodeRecord.Adoption("before", true, Map.of(), Set.of());
         Files.createFile(Files.createDirectory(data.path().resolve("before")).resolve("config.db"));
         StoppedMachine.change(
                 machine,

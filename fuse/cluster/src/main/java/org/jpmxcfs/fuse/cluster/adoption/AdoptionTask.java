@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.cluster.adoption;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeRecord.Adoption;
@@ -69,7 +68,8 @@ public record AdoptionTask(DataDirectory data, String node, SharedFiles files) {
     private boolean bring(Adoption adoption) throws IOException {
         try (FormerTree former = FormerTree.in(data.path().resolve(adoption.from()))) {
             AdoptionPlan plan =
-                    AdoptionPlan.of(former.tree(), node, adoption.renumbering(), Set.of(), files);
+                    AdoptionPlan.of(
+                            former.tree(), node, adoption.renumbering(), adoption.skipped(), files);
             if (!plan.taken().isEmpty()) {
                 return false;
             }

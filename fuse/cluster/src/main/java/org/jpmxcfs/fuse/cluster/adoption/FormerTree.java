@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -50,17 +51,19 @@ public record FormerTree(Tree tree, String place, Closeable source) implements A
      *
      * @param directory from {@link #newDirectory}
      * @param hasGuests whether the cluster gets the guests of this tree
+     * @param skipped ids of guests that it does not get
      */
     public static NodeRecord putAside(
             DataDirectory data,
             NodeRecord node,
             Path directory,
             boolean hasGuests,
-            Map<Long, Long> renumbering) {
+            Map<Long, Long> renumbering,
+            Set<Long> skipped) {
         boolean hasTree = data.treeFiles().stream().anyMatch(Files::exists);
         String name = directory.getFileName().toString();
         return node.movingTree(data, directory)
-                .withAdoption(hasTree ? new Adoption(name, hasGuests, renumbering) : null);
+                .withAdoption(hasTree ? new Adoption(name, hasGuests, renumbering, skipped) : null);
     }
 
     /** The directories that were put aside, the newest first. */

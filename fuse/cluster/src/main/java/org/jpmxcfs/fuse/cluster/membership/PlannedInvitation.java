@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -73,8 +74,9 @@ public final class PlannedInvitation {
         // As this member shows it; the one in the tree may have been renewed since.
         byte[] authority =
                 Certificates.fingerprint(ClusterFiles.in(data).load().link().authority());
+        String treeId = ClusterIdFile.read(files).orElse(null);
         byte[] secret = new Invitations(files).open(node, kind, valid);
-        return new Token(node, host.address(), host.port(), authority, secret, kind);
+        return new Token(node, host.address(), host.port(), authority, secret, kind, treeId);
     }
 
     /** Why the new member will be of no use; normally empty. */

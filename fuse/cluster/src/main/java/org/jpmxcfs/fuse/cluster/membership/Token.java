@@ -18,11 +18,24 @@ import org.jpmxcfs.transport.pki.NodeName;
  * @param authority SHA-256 of the certificate of the authority
  * @param kind what the node will be there for; null for a node with a mount, as in tokens of
  *     earlier versions
+ * @param treeId the cluster's {@code cluster-id}, by which a former member recognizes its cluster;
+ *     null in tokens of earlier versions
  */
 public record Token(
-        String node, String address, int port, byte[] authority, byte[] secret, Kind kind) {
+        String node,
+        String address,
+        int port,
+        byte[] authority,
+        byte[] secret,
+        Kind kind,
+        String treeId) {
     /** Mail and editors add line ends, quotation marks, and the zeros of UTF-16. */
     private static final Pattern NO_PART_OF_IT = Pattern.compile("[^A-Za-z0-9_-]+");
+
+    public Token(
+            String node, String address, int port, byte[] authority, byte[] secret, Kind kind) {
+        this(node, address, port, authority, secret, kind, null);
+    }
 
     /** The token as one word of letters, digits, hyphens and underscores. */
     public String toText() {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -104,7 +105,8 @@ class AdoptionTaskTest {
 
     private static void note(DataDirectory data, String from) throws IOException {
         Files.createDirectory(data.cluster());
-        NodeRecord.change(data, now -> now.withAdoption(new Adoption(from, true, Map.of())));
+        NodeRecord.change(
+                data, now -> now.withAdoption(new Adoption(from, true, Map.of(), Set.of())));
     }
 
     private static void write(StoppedNode node, String path, String text) throws IOException {

@@ -6,8 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.ListenOptions;
@@ -16,8 +21,11 @@ import org.jpmxcfs.fuse.cli.options.RenumberOption;
 import org.jpmxcfs.fuse.cli.options.SavedText;
 import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cluster.adoption.FormerGuest;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
+import org.jpmxcfs.fuse.cluster.adoption.InheritedGuests;
+import org.jpmxcfs.fuse.cluster.adoption.InheritedGuests.Origin;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.ClusterJoin;
@@ -33,6 +41,7 @@ import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
 import org.jpmxcfs.transport.netty.EnrolmentClient;
 import org.jpmxcfs.transport.raft.node.MarkFile;
@@ -48,7 +57,8 @@ import picocli.CommandLine.Parameters;
             "Join the cluster that invited this node.",
             "A new node takes its name from the token.",
             "Stop the service first. The node gets the cluster's tree at its next start, and its guests"
-                    + " come along with what they need. If their ids are taken, nothing changes."
+                    + " come along with what they need. If their ids are taken, nothing changes.",
+            "A former member of the cluster brings only the guests that were created on it since it left."
         },
         footer = {
             "  jpmxcfs cluster join TOKEN --address=192.168.1.4",
@@ -57,6 +67,7 @@ import picocli.CommandLine.Parameters;
         })
 final class ClusterJoinCommand extends PrintingCommand {
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(60);
+    private static final int LISTED_GUESTS_MAX = 20;
 
     @Parameters(
             paramLabel = "[TOKEN]",
@@ -100,6 +111,11 @@ final class ClusterJoinCommand extends PrintingCommand {
     private record Joined(
             String cluster, String node, long id, String address, int port, String formerTree) {}
 
+    /** The guests that come along, and the ids of this node's other guests. */
+    private record Brought(List<FormerGuest> guests, Set<Long> skipped) {
+        static final Brought NOTHING = new Brought(List.of(), Set.of());
+    }
+
     @Override
     protected void run() throws IOException {
         out = json.text();
@@ -133,18 +149,14 @@ final class ClusterJoinCommand extends PrintingCommand {
             // A script goes on: it may join behind address translation, or add the address later.
             yes.askIfTyped(address + " is not an address of this machine. Join with it anyway?");
         }
-        if (replace && Files.exists(data.database())) {
-            showGuests(data, nodeName);
+        boolean hasTree = Files.exists(data.database());
+        if (hasTree && replace) {
+            confirmReplacement(data, given);
         }
-        Optional<List<FormerGuest>> guests =
-                replace ? Optional.empty() : formerGuests(data, nodeName);
-        if (guests.isPresent()) {
-            RenumberOption.requireStopped(guests.get(), Path.of("/"));
-            confirmGuests(guests.get());
-        }
+        Brought brought = hasTree && !replace ? confirmGuests(data, given) : Brought.NOTHING;
         Optional<String> listenOn = listen.listenAddress();
-        ClusterIdentity identity = join(given, nodeName, guests.orElse(List.of()));
-        boolean hasGuests = guests.filter(list -> !list.isEmpty()).isPresent();
+        ClusterIdentity identity = join(given, nodeName, brought.guests());
+        boolean hasGuests = !brought.guests().isEmpty();
         Path aside = FormerTree.newDirectory(data, Instant.now());
         // The journal of the cluster has entries of its own from the first index on, so this node's
         // cannot stay.
@@ -153,7 +165,14 @@ final class ClusterJoinCommand extends PrintingCommand {
                         identity,
                         MarkFile::join,
                         listenOn,
-                        now -> FormerTree.putAside(data, now, aside, hasGuests, renumber.ids()));
+                        now ->
+                                FormerTree.putAside(
+                                        data,
+                                        now,
+                                        aside,
+                                        hasGuests,
+                                        renumber.ids(),
+                                        brought.skipped()));
         NodeNameOption.store(data, nodeName);
         for (String address : foreign) {
             err.printf(
@@ -224,64 +243,77 @@ final class ClusterJoinCommand extends PrintingCommand {
             }
             return identity;
         } catch (TakenIdsException refused) {
-            for (FormerGuest guest : guests) {
-                if (refused.taken.contains(guest.id()) && !guest.disks().isEmpty()) {
-                    out.printf(
-                            "%s: with another id, these disks keep the old number: %s%n",
-                            guest.label(), guest.disksText());
-                }
-            }
+            Set<Long> taken = Set.copyOf(refused.taken);
+            printSome(
+                    guests.stream()
+                            .filter(guest -> taken.contains(guest.id()) && !guest.disks().isEmpty())
+                            .map(
+                                    guest ->
+                                            "%s: with another id, these disks keep the old number: %s"
+                                                    .formatted(guest.label(), guest.disksText())));
             throw new UserException(
-                    RenumberOption.refusal(
-                            refused.taken, FormerGuest.offer(guests, refused.taken, refused.free)),
+                    "%s (or --replace, to join without this node's guests)"
+                            .formatted(
+                                    RenumberOption.refusal(
+                                            refused.taken,
+                                            FormerGuest.offer(guests, taken, refused.free))),
                     refused);
         }
     }
 
-    /** The guests that come along; empty if there is no tree that the cluster's would replace. */
-    private Optional<List<FormerGuest>> formerGuests(DataDirectory data, String nodeName)
-            throws IOException {
-        String name = Names.ofText(nodeName);
-        if (!Files.exists(data.database())) {
-            return Optional.empty();
-        }
+    /** Shows the guests that come along, and asks unless the tree is empty. */
+    private Brought confirmGuests(DataDirectory data, Token given) throws IOException {
+        String name = Names.ofText(given.node());
+        InheritedGuests inherited;
+        List<FormerGuest> own;
         try (StoppedNode stopped = StoppedNode.open(data, err::println)) {
+            inherited = inherited(data, stopped.tree(), given);
             Optional<String> renamed = new OtherNodes(stopped.tree(), name).formerName();
-            if (renamed.isPresent()) {
+            if (renamed.isPresent() && inherited.origin() != Origin.SAME_CLUSTER) {
                 String former = Printable.name(renamed.get());
                 throw new UserException(
                         "all guests in this node's tree belong to node %s: if this host was renamed, run 'jpmxcfs node rename %1$s %s' first; if not, join without the guests by adding --replace"
-                                .formatted(former, nodeName));
+                                .formatted(former, given.node()));
             }
-            stopped.tree().guests().list().stream()
-                    .filter(guest -> !guest.node().equals(name))
-                    .forEach(guest -> out.println("only in the backup: " + path(guest)));
-            boolean isEmpty =
-                    stopped.files().list("").stream().allMatch(ClusterIdFile.PATH::equals);
-            return isEmpty
-                    ? Optional.empty()
-                    : Optional.of(FormerGuest.of(stopped.tree(), name, renumber.ids()));
+            if (stopped.files().list("").stream().allMatch(ClusterIdFile.PATH::equals)) {
+                return Brought.NOTHING;
+            }
+            listLeftBehind(stopped.tree(), inherited, guest -> !guest.node().equals(name));
+            own = FormerGuest.of(stopped.tree(), name, renumber.ids());
         }
-    }
-
-    private void confirmGuests(List<FormerGuest> guests) throws UserException {
-        guests.forEach(guest -> out.println("guest " + guest.label()));
+        Set<Long> skipped =
+                own.stream()
+                        .map(guest -> guest.formerPath().id())
+                        .filter(inherited.ids()::contains)
+                        .collect(Collectors.toCollection(HashSet::new));
+        skipped.removeAll(renumber.ids().keySet()); // the administrator has asked for these
+        List<FormerGuest> guests =
+                own.stream().filter(guest -> !skipped.contains(guest.formerPath().id())).toList();
+        RenumberOption.requireStopped(guests, Path.of("/"));
+        if (!skipped.isEmpty()) {
+            out.printf(
+                    "%s from this node's earlier membership will not be added: the cluster has kept, moved or deleted each; after the start, 'jpmxcfs node adopt' can bring deleted ones back%n",
+                    Plural.of(skipped.size(), "guest"));
+        }
+        printSome(guests.stream().map(guest -> "guest " + guest.label()));
         out.println(
                 guests.isEmpty()
-                        ? "the cluster's tree replaces the tree of this node, which has no guests; the old tree is backed up"
+                        ? "the cluster's tree replaces the tree of this node, which has no %s; the old tree is backed up"
+                                .formatted(skipped.isEmpty() ? "guests" : "new guests")
                         : Plural.of(guests.size(), "guest")
                                 + " will be added to the cluster with the settings needed (--replace adds none); a copy of the old tree is kept");
         out.flush();
         yes.ask("Continue?");
+        return new Brought(guests, guests.isEmpty() ? Set.of() : skipped);
     }
 
-    private void showGuests(DataDirectory data, String nodeName) throws UserException {
+    private void confirmReplacement(DataDirectory data, Token given) throws UserException {
         try (StoppedNode stopped = StoppedNode.open(data, err::println)) {
-            List<Guest> guests = stopped.tree().guests().list();
-            guests.forEach(guest -> out.println("only in the backup: " + path(guest)));
+            Tree tree = stopped.tree();
+            listLeftBehind(tree, inherited(data, tree, given), guest -> true);
             out.printf(
                     "%s will be backed up with this node's tree, and not added to the cluster%n",
-                    Plural.of(guests.size(), "guest"));
+                    Plural.of(tree.guests().list().size(), "guest"));
         } catch (IOException unreadable) {
             out.println("the guests of this node cannot be listed: " + unreadable.getMessage());
         }
@@ -291,7 +323,35 @@ final class ClusterJoinCommand extends PrintingCommand {
         }
     }
 
-    private static String path(Guest guest) {
-        return Printable.path(guest.path().toString());
+    /** A damaged history does not prevent a join, which replaces the history. */
+    private InheritedGuests inherited(DataDirectory data, Tree tree, Token given) {
+        try (ProgressLine progress = reading()) {
+            return InheritedGuests.of(data, tree, Names.ofText(given.node()), given, progress);
+        } catch (IOException unreadable) {
+            err.printf(
+                    "the history cannot be read (%s), so all guests count as new; if this node was a member of the cluster, join with --replace%n",
+                    unreadable.getMessage());
+            return InheritedGuests.NONE;
+        }
+    }
+
+    /** Lists the guests that do not come along, except those that came from this cluster. */
+    private void listLeftBehind(Tree tree, InheritedGuests inherited, Predicate<Guest> isLeft) {
+        // A cluster that was created anew from another member has the same guests.
+        String label =
+                inherited.origin() == Origin.UNRELATED ? "not added: " : "only in the backup: ";
+        printSome(
+                tree.guests().list().stream()
+                        .filter(isLeft.and(guest -> !inherited.ids().contains(guest.id())))
+                        .map(guest -> label + Printable.path(guest.path().toString())));
+    }
+
+    /** Prints the first of some lines about guests, and counts the rest. */
+    private void printSome(Stream<String> guests) {
+        List<String> lines = guests.toList();
+        lines.stream().limit(LISTED_GUESTS_MAX).forEach(out::println);
+        if (lines.size() > LISTED_GUESTS_MAX) {
+            out.println("and " + Plural.of(lines.size() - LISTED_GUESTS_MAX, "more guest"));
+        }
     }
 }

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.commands.node;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -89,15 +90,21 @@ final class NodeAdoptCommand extends PrintingCommand {
             return;
         }
         Map<Long, Long> ids = renumber.ids();
+        Set<Long> leftOut = new HashSet<>(skipped);
         boolean isOfJoin = from == null && at == null && record.hasPendingGuests();
         if (isOfJoin) {
             Adoption pending = record.adoption();
             from = mount.data().path().resolve(pending.from());
             ids = ids.isEmpty() ? pending.renumbering() : ids;
+            for (long id : pending.skipped()) {
+                if (!ids.containsKey(id)) {
+                    leftOut.add(id);
+                }
+            }
         }
         String node = Names.ofText(mount.status().daemon().node());
         try (FormerTree former = former(mount, node)) {
-            AdoptionPlan plan = AdoptionPlan.of(former.tree(), node, ids, skipped, mount.files());
+            AdoptionPlan plan = AdoptionPlan.of(former.tree(), node, ids, leftOut, mount.files());
             if (plan.guests().isEmpty()) {
                 throw new UserException(
                         "there is no guest of %s in %s; name another moment with --at, or another source with --from"
