@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * @param pingNanos age of an unanswered message at which a ping is sent
  * @param silenceNanos age of an unanswered ping at which the connection is closed
  * @param handshakeNanos limit for each step of the handshake, for the dialling node, which then
- *     tries again
+ *     tries again; a slow peer gets up to eight times as long then
  * @param greetingNanos limit for the dialling node to identify itself, and for a new node to send
  *     its enrolment request: that machine may be slow, and tries once
  * @param patienceNanos time without a connection after which the node with the higher id dials, too

@@ -84,6 +84,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private final NettyLinks links;
     final boolean isDialled;
     private final FrameDecoder decoder = new FrameDecoder(FrameCodec.HELLO_BYTES_MAX);
+    final Tls.Handshake handshake;
     private PeerPath path; // null before an accepted connection is open
     private Channel channel; // null before a dialled connection has an address
     private InetSocketAddress from; // the other end; null before a dialled connection has one
@@ -120,6 +121,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private PeerConnection(NettyLinks links, boolean isDialled) {
         this.links = links;
         this.isDialled = isDialled;
+        this.handshake = links.tls.new Handshake();
         this.stageNanos = links.nanos;
     }
 
@@ -188,7 +190,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 .setSendBufferSize(SOCKET_BYTES)
                 .setWriteBufferWaterMark(WRITTEN_BYTES);
         try {
-            fresh.pipeline().addLast(links.tls.handler(isDialled)).addLast(decoder).addLast(this);
+            fresh.pipeline()
+                    .addLast(links.tls.handler(isDialled, handshake))
+                    .addLast(decoder)
+                    .addLast(this);
         } catch (IOException e) {
             // Later, because an accepted connection is not counted yet.
             links.loop.execute(() -> end(LinkText.describe(e)));
@@ -199,11 +204,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext channelContext, Object event) {
-        if (event instanceof SslHandshakeCompletionEvent handshake && stage == Stage.SECURING) {
-            if (handshake.isSuccess()) {
+        if (event instanceof SslHandshakeCompletionEvent completion && stage == Stage.SECURING) {
+            if (completion.isSuccess()) {
                 greet();
             } else {
-                end(LinkText.describe(handshake.cause()));
+                end(LinkText.describe(completion.cause()));
             }
         }
     }
@@ -403,8 +408,15 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         return hasPong && exactAnsweredNanos - newcomer.exactHeldNanos >= 0;
     }
 
+    /** Whether it counts as a handshake under way. One with a silent peer soon ceases to. */
     boolean isSecuring() {
-        return channel != null && channel.isActive() && !isOpen();
+        return isConnected()
+                && !isOpen()
+                && (handshake.hasBegun() || ageNanos() <= links.settings.handshakeNanos());
+    }
+
+    private boolean isConnected() {
+        return channel != null && channel.isActive();
     }
 
     /** Whether the peer is known to take the connection for open. */
@@ -636,12 +648,15 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     void tick() {
         LinkSettings settings = links.settings;
+        if (stage == Stage.SECURING && handshake.isPending()) {
+            stageNanos = links.nanos; // the limit is for the peer
+        }
         long ageNanos = ageNanos();
         switch (stage) {
             case SECURING, GREETING, HELD, ENROLLING -> {
-                if (isDialled && ageNanos > settings.handshakeNanos()) {
-                    end("no answer within " + seconds(settings.handshakeNanos()));
-                } else if (!isDialled && ageNanos > settings.greetingNanos()) {
+                if (isDialled) {
+                    expireIfDue(ageNanos);
+                } else if (ageNanos > settings.greetingNanos()) {
                     end("the other side did not identify itself in time");
                 }
             }
@@ -654,6 +669,17 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
             }
             case OPEN -> probe(links.nanos);
             case ENDED -> {}
+        }
+    }
+
+    /** A peer whose machine has accepted the connection may be slow, and gets longer next time. */
+    private void expireIfDue(long ageNanos) {
+        long limitNanos = isConnected() ? path.handshakeNanos() : links.settings.handshakeNanos();
+        if (ageNanos > limitNanos) {
+            if (isConnected()) {
+                path.onHandshakeExpired();
+            }
+            end("no answer within " + seconds(limitNanos));
         }
     }
 
@@ -697,6 +723,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         }
         long openNanos = isOpen() ? links.nanos - stageNanos : 0;
         enter(Stage.ENDED);
+        handshake.cancel();
         queue.forEach(ByteBuf::release);
         queue.clear();
         if (channel != null) {

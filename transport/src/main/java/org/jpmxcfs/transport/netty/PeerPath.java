@@ -33,6 +33,7 @@ final class PeerPath {
     private static final long GOOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int DOUBLINGS_MAX = 20;
+    private static final int HANDSHAKE_DOUBLINGS_MAX = 3;
 
     /** Pauses are so much longer while another path works, so that needed attempts come first. */
     private static final int SPARE_FACTOR = 4;
@@ -40,10 +41,11 @@ final class PeerPath {
     final PeerLink peer;
     final int number;
     private final NettyLinks links;
-    private final List<PeerConnection> connections = new ArrayList<>(); // the newest open one last
+    final List<PeerConnection> connections = new ArrayList<>(); // the newest open one last
     private LinkAddress address; // null if only the peer knows this path
     private long dialAtNanos;
     private int failures;
+    private int expiredHandshakes; // since the last connection
     private String fault = "";
     private boolean isRefused;
     private boolean dropsLargePackets;
@@ -80,6 +82,7 @@ final class PeerPath {
         }
         dropsLargePackets = false;
         failures = 0;
+        expiredHandshakes = 0;
         fault = "";
         isRefused = false;
         dialAtNanos = links.nanos + (dialsFirst() ? 0 : links.settings.patienceNanos());
@@ -141,6 +144,15 @@ final class PeerPath {
         return connections.stream().anyMatch(own -> !own.isOpen());
     }
 
+    /** The limit for each step of a handshake; it doubles with each one that has expired. */
+    long handshakeNanos() {
+        return links.settings.handshakeNanos() << expiredHandshakes;
+    }
+
+    void onHandshakeExpired() {
+        expiredHandshakes = Math.min(expiredHandshakes + 1, HANDSHAKE_DOUBLINGS_MAX);
+    }
+
     /** Whether a handshake is under way. Open connections come after one that is not. */
     boolean isSecuring() {
         return !connections.isEmpty() && connections.get(0).isSecuring();
@@ -151,6 +163,7 @@ final class PeerPath {
         connections.remove(fresh);
         List<PeerConnection> earlier = List.copyOf(connections);
         connections.add(fresh);
+        expiredHandshakes = 0;
         if (!fresh.isDialled) {
             earlier.stream().filter(other -> !other.isDialled).forEach(other -> other.end(""));
         }

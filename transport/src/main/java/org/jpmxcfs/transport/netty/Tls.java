@@ -7,7 +7,9 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -49,7 +51,7 @@ final class Tls implements AutoCloseable {
 
     private final LinkIdentity identity;
     final ChainTrust trust;
-    private final ExecutorService handshakes = DaemonThreads.pool("links-tls", 1, WAITING_MAX);
+    final ExecutorService handshakes = DaemonThreads.pool("links-tls", 1, WAITING_MAX);
 
     /**
      * Made for the first connection: it takes a tenth of a start, for which clients of the only
@@ -62,8 +64,48 @@ final class Tls implements AutoCloseable {
         trust = ChainTrust.in(identity.authority());
     }
 
+    /**
+     * The computations of one connection's handshake. Those of a closed connection are skipped:
+     * otherwise each new handshake on a busy machine would expire behind dead ones.
+     */
+    final class Handshake implements Executor {
+        private final AtomicInteger pendingCount = new AtomicInteger();
+        private volatile boolean hasBegun;
+        private volatile boolean isCancelled;
+
+        @Override
+        public void execute(Runnable task) {
+            handshakes.execute(
+                    () -> {
+                        try {
+                            if (!isCancelled) {
+                                task.run();
+                            }
+                        } finally {
+                            pendingCount.decrementAndGet();
+                        }
+                    });
+            pendingCount.incrementAndGet();
+            hasBegun = true;
+        }
+
+        /** Whether the peer has sent something to compute. */
+        boolean hasBegun() {
+            return hasBegun;
+        }
+
+        /** Whether it waits for this node, and not for the peer. */
+        boolean isPending() {
+            return pendingCount.get() > 0;
+        }
+
+        void cancel() {
+            isCancelled = true;
+        }
+    }
+
     /** One side of a new connection. SslContextBuilder would load the provider of BouncyCastle. */
-    SslHandler handler(boolean isDialled) throws IOException {
+    SslHandler handler(boolean isDialled, Handshake handshake) throws IOException {
         if (context == null) {
             context = context(identity, trust);
         }
@@ -84,7 +126,7 @@ final class Tls implements AutoCloseable {
                                     .findFirst()
                                     .orElse(""));
         }
-        SslHandler handler = new SslHandler(engine, handshakes);
+        SslHandler handler = new SslHandler(engine, handshake);
         handler.setHandshakeTimeoutMillis(0); // the whole handshake has a limit elsewhere
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MILLIS_MAX);
         return handler;

@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.node.LinkListener;
@@ -103,6 +104,10 @@ final class TestNode implements LinkListener, AutoCloseable {
 
     void onLoop(Runnable task) {
         CompletableFuture.runAsync(task, loop.executor()).join();
+    }
+
+    <T> T fromLoop(Supplier<T> question) {
+        return CompletableFuture.supplyAsync(question, loop.executor()).join();
     }
 
     boolean isUp(int member) {

@@ -41,6 +41,13 @@ final class Times {
         return settings(ping, silence, PATIENCE_NANOS, USUAL.strandedNanos());
     }
 
+    /** Patient, except that each step of a handshake has so many milliseconds, on both sides. */
+    static LinkSettings hasty(long handshakeMillis) {
+        long limit = TimeUnit.MILLISECONDS.toNanos(handshakeMillis);
+        return new LinkSettings(
+                USUAL.pingNanos(), SLOW_NANOS, limit, limit, SLOW_NANOS, SLOW_NANOS, 1 << 20);
+    }
+
     private static LinkSettings settings(
             long pingNanos, long silenceNanos, long patienceNanos, long strandedNanos) {
         return new LinkSettings(
