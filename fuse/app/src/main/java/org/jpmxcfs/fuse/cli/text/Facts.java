@@ -194,12 +194,20 @@ public final class Facts {
     private static String text(long number, Unit unit) {
         return switch (unit) {
             case BYTES -> size(number);
-            case MICROS -> number + " µs";
+            case MICROS -> micros(number);
             case MILLIS -> number + " ms";
             case SECONDS -> duration(number);
             case EPOCH_SECONDS -> time(Instant.ofEpochSecond(number));
             case EPOCH_MILLIS -> timeOfMillis(number);
         };
+    }
+
+    /** A measured time with two or three digits; 0 means that there is no measurement. */
+    private static String micros(long micros) {
+        if (micros < 1_000) {
+            return micros == 0 ? "-" : micros + " µs";
+        }
+        return String.format(Locale.ROOT, micros < 9_950 ? "%.1f ms" : "%.0f ms", micros / 1e3);
     }
 
     private static String plain(JsonNode value) {

@@ -39,6 +39,21 @@ class FactsTest {
 
     private record Start(@Measured(Unit.EPOCH_SECONDS) long startTime, long thirdTime) {}
 
+    private record Link(@Measured(Unit.MICROS) long roundTripMicros) {}
+
+    @ParameterizedTest
+    @CsvSource({"0, -", "412, 412 µs", "3940, 3.9 ms", "9990, 10 ms", "36391, 36 ms"})
+    void shouldRoundARoundTripForPeopleOnly(long micros, String expected) {
+        StringWriter text = new StringWriter();
+        StringWriter json = new StringWriter();
+
+        Facts.print(new Link(micros), false, new PrintWriter(text, true));
+        Facts.print(new Link(micros), true, new PrintWriter(json, true));
+
+        assertEquals("round trip  " + expected, text.toString().strip());
+        assertEquals(String.valueOf(micros), json.toString().replaceAll("\\D", ""));
+    }
+
     @Test
     void shouldTakeUnitsFromTheDeclarationAndNotFromTheName() throws Exception {
         StringWriter text = new StringWriter();
