@@ -51,7 +51,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     private static final long TRANSFER_SECONDS_MAX = 2;
     private static final long STOP_SECONDS_MAX = 5;
     private static final String STALLED =
-            "the thread that replicates the cluster's changes is blocked; check the disk of the data directory";
+            "the thread that replicates the cluster's changes is not making progress: the machine is short of processor time (see 'uptime'), or the disk of the data directory hangs (see 'dmesg')";
 
     private final ClusterConfig config;
     private final Journal journal;

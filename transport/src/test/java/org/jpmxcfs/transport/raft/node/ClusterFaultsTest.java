@@ -260,7 +260,9 @@ class ClusterFaultsTest {
                 await("cached modes are told", () -> quorums.contains(false));
                 assertTrue(sequencer.acceptsChanges());
                 callers.add(threads.submit(() -> hanging.submit("without")));
-                await("it says why", () -> sequencer.trouble().orElse("").contains("disk"));
+                await(
+                        "it says why",
+                        () -> sequencer.trouble().orElse("").matches(".*processor time.*disk.*"));
                 assertFalse(hanging.status().quorate());
             } finally {
                 answering.complete(null);
