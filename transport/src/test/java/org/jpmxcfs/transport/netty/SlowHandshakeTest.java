@@ -87,7 +87,7 @@ class SlowHandshakeTest {
     @Test
     @Tag("slow")
     void shouldGiveASlowPeerTwiceAsLongAfterEachExpiry() throws IOException {
-        try (ServerSocket slow = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket slow = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
                 TestNode one =
                         new TestNode(cluster.identity(1), 0, Times.hasty(50), TestNode::echo)) {
             one.connect(new Member(2, "node2", "127.0.0.1", slow.getLocalPort(), true));
