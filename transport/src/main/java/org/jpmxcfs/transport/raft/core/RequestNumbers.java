@@ -4,25 +4,23 @@ package org.jpmxcfs.transport.raft.core;
 public final class RequestNumbers {
     private final Identity identity;
     private final Arbiter arbiter;
-    private long next; // 0 before the first request
+    private long next;
 
     public RequestNumbers(Identity identity, Arbiter arbiter) {
         this.identity = identity;
         this.arbiter = arbiter;
+        this.next = identity.firstRequestId();
     }
 
     /**
-     * The number of the next request, to be asked for only while the replica is quorate. If the
-     * data directory is an older copy, the state then knows higher numbers than expected, and
-     * requests of the previous start may still be in flight. So this start skips a random distance.
+     * The number of the next request, to be asked for only while the replica is quorate. The state
+     * knows higher numbers than expected if the data directory is an older copy, or if a clone of
+     * this node has made requests. More of those may be in flight, so a random distance is skipped.
      */
     public long next() {
-        if (next == 0) {
-            long known = arbiter.newestRequestId(identity.self());
-            next = identity.firstRequestId();
-            if (known >= next) {
-                next = known + Submissions.WINDOW + (identity.incarnation() >>> Integer.SIZE);
-            }
+        long known = arbiter.newestRequestId(identity.self());
+        if (known >= next) {
+            next = known + Submissions.WINDOW + (identity.incarnation() >>> Integer.SIZE);
         }
         return next++;
     }

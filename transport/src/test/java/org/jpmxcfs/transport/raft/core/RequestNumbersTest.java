@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.jpmxcfs.log.model.Mutation;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,25 +12,36 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RequestNumbersTest {
     private static final long DISTANCE = 5; // the upper half of the incarnation
 
+    private long newestKnown;
+    private final Arbiter state =
+            new Arbiter() {
+                @Override
+                public Mutation decide(Mutation request) {
+                    return request;
+                }
+
+                @Override
+                public long newestRequestId(int nodeId) {
+                    return newestKnown;
+                }
+            };
+    private final RequestNumbers numbers =
+            new RequestNumbers(new Identity(1, DISTANCE << Integer.SIZE, 100), state);
+
     @ParameterizedTest(name = "the state knows {0}")
     @CsvSource({"99, 100", "100, 329", "500, 729"})
     void shouldSkipWhatAnEarlierStartMayHaveInFlightIfTheDiskIsAnOlderCopy(long known, long first) {
-        Arbiter state =
-                new Arbiter() {
-                    @Override
-                    public Mutation decide(Mutation request) {
-                        return request;
-                    }
-
-                    @Override
-                    public long newestRequestId(int nodeId) {
-                        return known;
-                    }
-                };
-
-        RequestNumbers numbers =
-                new RequestNumbers(new Identity(1, DISTANCE << Integer.SIZE, 100), state);
+        newestKnown = known;
 
         assertEquals(List.of(first, first + 1), List.of(numbers.next(), numbers.next()));
+    }
+
+    @Test
+    void shouldSkipTheRequestsOfAClone() {
+        assertEquals(100, numbers.next());
+
+        newestKnown = 5000;
+
+        assertEquals(List.of(5229L, 5230L), List.of(numbers.next(), numbers.next()));
     }
 }
