@@ -189,7 +189,7 @@ final class Leader {
         return peer != null && peer.doubtful ? 0 : storedIndex(id);
     }
 
-    private long storedIndex(int id) {
+    long storedIndex(int id) {
         if (id == termState.self()) {
             return log.durableIndex();
         }
@@ -506,10 +506,6 @@ final class Leader {
                                 .filter(member -> member.voter() && member.id() != id)
                                 .allMatch(member -> storedIndex(member.id()) >= peer.vouchAfter);
         return isVouched ? peer.incarnation : 0;
-    }
-
-    boolean hearsMajorityOf(List<Member> members, long nowNanos) {
-        return Membership.isMajority(members, id -> hears(id, nowNanos));
     }
 
     private boolean hears(int id, long nowNanos) {

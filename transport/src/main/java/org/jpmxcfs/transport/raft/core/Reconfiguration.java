@@ -16,6 +16,7 @@ final class Reconfiguration {
     private final Log log;
     private final Leader leader;
     private List<Member> wanted = List.of(); // empty when nothing was asked for
+    private long wantedAtIndex; // committed when these members were asked for
 
     Reconfiguration(TermState termState, Log log, Leader leader) {
         this.termState = termState;
@@ -25,6 +26,7 @@ final class Reconfiguration {
 
     void setWanted(List<Member> members) {
         wanted = List.copyOf(members);
+        wantedAtIndex = log.committedIndex();
     }
 
     /** Takes the next step, if the last one is committed and there is one to take. */
@@ -83,23 +85,35 @@ final class Reconfiguration {
         return target.withVote(ready);
     }
 
-    /** Removes a member that is not wanted, unless that would leave no majority that lives. */
+    /** Removes a member that is not wanted, unless the cluster needs its vote. */
     private List<Member> withoutOne(List<Member> members, long nowNanos) {
-        Member self = Membership.find(members, termState.self());
-        boolean isLeaving = self == null || wantedForm(self) == null;
         for (Member member : members) {
-            if (wantedForm(member) == null) {
+            if (wantedForm(member) == null && member.id() != termState.self()) {
                 List<Member> next = replaced(members, member, null);
-                boolean isSelf = member.id() == termState.self();
-                if (!isSelf && (!member.voter() || leader.hearsMajorityOf(next, nowNanos))) {
+                if (!member.voter() || keepsQuorum(next, nowNanos)) {
                     return next;
                 }
             }
         }
-        if (isLeaving) { // a leader does not remove itself: its successor does (4.2.2)
-            leader.beginTransfer(nowNanos);
+        Member self = Membership.find(members, termState.self());
+        boolean isLeaving = self == null || wantedForm(self) == null;
+        if (isLeaving && keepsQuorum(replaced(members, self, null), nowNanos)) {
+            leader.beginTransfer(nowNanos); // its successor removes a leader (4.2.2)
         }
         return null;
+    }
+
+    /**
+     * Whether these members could commit at once. A member that has failed just before the request
+     * still seems to be up, but it lacks the entries of the request.
+     */
+    private boolean keepsQuorum(List<Member> members, long nowNanos) {
+        return Membership.isMajority(
+                members,
+                id ->
+                        id == termState.self()
+                                || (leader.hasCaughtUp(id, nowNanos)
+                                        && leader.storedIndex(id) >= wantedAtIndex));
     }
 
     private static List<Member> replaced(List<Member> members, Member old, Member replacement) {

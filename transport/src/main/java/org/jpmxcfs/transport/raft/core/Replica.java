@@ -261,6 +261,11 @@ public final class Replica {
         return log.membership().members();
     }
 
+    /** The members without a change that is not committed yet. */
+    public List<Member> committedMembers() {
+        return log.membership().membersAt(log.committedIndex());
+    }
+
     public int requestCount() {
         return submissions.count();
     }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.raft.node;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.core.Replica;
@@ -18,6 +19,8 @@ import org.jpmxcfs.transport.raft.core.Role;
  * @param doubt what this node may have forgotten of its promises, until it has caught up
  * @param waitedInVain whether it lost power, and no node with newer entries came back in time
  * @param trouble why this node takes no part, in one line; empty if it does
+ * @param committedMembers the members as of {@code committedIndex}, while {@code members} already
+ *     has a change that is not committed
  */
 public record ClusterStatus(
         int self,
@@ -31,7 +34,38 @@ public record ClusterStatus(
         long appliedIndex,
         Doubt doubt,
         boolean waitedInVain,
-        String trouble) {
+        String trouble,
+        List<Member> committedMembers) {
+    /** A status whose members are committed. */
+    public ClusterStatus(
+            int self,
+            boolean quorate,
+            long term,
+            Role role,
+            int leader,
+            List<Member> members,
+            long lastIndex,
+            long committedIndex,
+            long appliedIndex,
+            Doubt doubt,
+            boolean waitedInVain,
+            String trouble) {
+        this(
+                self,
+                quorate,
+                term,
+                role,
+                leader,
+                members,
+                lastIndex,
+                committedIndex,
+                appliedIndex,
+                doubt,
+                waitedInVain,
+                trouble,
+                members);
+    }
+
     static ClusterStatus before(int self) {
         return new ClusterStatus(
                 self, false, 0, Role.FOLLOWER, 0, List.of(), 0, 0, 0, Doubt.NONE, false, "");
@@ -50,7 +84,8 @@ public record ClusterStatus(
                 appliedIndex,
                 replica.recoveryDoubt().doubt(),
                 replica.recoveryDoubt().wasOverdue(),
-                "");
+                "",
+                replica.committedMembers());
     }
 
     ClusterStatus withTrouble(String why, long newAppliedIndex) {
@@ -66,7 +101,15 @@ public record ClusterStatus(
                 newAppliedIndex,
                 doubt,
                 waitedInVain,
-                why);
+                why,
+                committedMembers);
+    }
+
+    /** The members, and those whose removal is not committed yet. */
+    public List<Member> membersUntilRemoved() {
+        Stream<Member> leaving =
+                committedMembers.stream().filter(member -> nameOf(member.id()).isEmpty());
+        return Stream.concat(members.stream(), leaving).toList();
     }
 
     /** Whether this node may have forgotten something that it acknowledged. */
@@ -98,7 +141,8 @@ public record ClusterStatus(
                 && leader == replica.termState().leader()
                 && doubt == replica.recoveryDoubt().doubt()
                 && waitedInVain == replica.recoveryDoubt().wasOverdue()
-                && members.equals(replica.members());
+                && members.equals(replica.members())
+                && committedMembers.equals(replica.committedMembers());
     }
 
     /** Whether the indexes are those of a replica and its state. */

@@ -62,6 +62,53 @@ class ReconfigurationTest {
     }
 
     @Test
+    void shouldNotCountAPeerThatHasNotAnsweredInItsTerm() {
+        // given that node 2 is dead since before the election
+        settle(3);
+
+        // when
+        node.take(new Input.Wanted(members(2)));
+
+        // then
+        assertEquals(members(3), node.replica.members());
+    }
+
+    @Test
+    void shouldNotCountAPeerThatHasFailedJustBeforeTheRequest() {
+        // given that node 2 has answered a moment ago, and lacks the change of the configuration
+        settle(2, 3);
+        node.submit(1);
+        settle(3);
+
+        // when
+        node.take(new Input.Wanted(members(2)));
+
+        // then
+        assertEquals(members(3), node.replica.members());
+    }
+
+    @Test
+    void shouldNotHandOverWhileTheQuorumNeedsItsVote() {
+        settle(2);
+
+        node.take(new Input.Wanted(List.of(voter(3))));
+
+        assertEquals(members(3), node.replica.members());
+        assertEquals(List.of(), node.sent(2, Message.CampaignNow.class));
+    }
+
+    @Test
+    void shouldShowARemovalAsCommittedOnlyWhenItIs() {
+        settle(2, 3);
+
+        node.take(new Input.Wanted(members(2)));
+        assertEquals(members(3), node.replica.committedMembers());
+
+        settle(2);
+        assertEquals(members(2), node.replica.committedMembers());
+    }
+
+    @Test
     void shouldTellARemovedMemberThatItsRemovalIsCommittedAndThenNothing() {
         settle(2, 3);
         node.take(new Input.Wanted(members(2)));
