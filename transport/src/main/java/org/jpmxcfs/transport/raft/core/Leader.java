@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.raft.core;
 
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -282,13 +283,13 @@ final class Leader {
                 break;
             }
             if (log.termAt(peer.nextIndex - 1) == Log.UNKNOWN) {
-                peer.awaitSnapshot();
+                peer.awaitSnapshot(log.mark().index());
                 break;
             }
             sendEntries(id, peer, step);
         }
         if (peer.mode == Progress.Mode.SNAPSHOT) {
-            snapshotSender.send(id, step);
+            snapshotSender.send(id, peer.snapshotIndexMin, step);
         }
         // Most peers learn it with the next entries; not those that wait for it, or get no more.
         if (peer.sentCommitted < log.committedIndex()
@@ -304,10 +305,15 @@ final class Leader {
     }
 
     private void sendEntries(int id, Progress peer, Step step) {
-        List<Entry> entries = List.of();
-        if (peer.nextIndex <= log.lastIndex()) {
-            entries =
-                    log.entries(peer.nextIndex, settings.batchBytesMax(), settings.batchCountMax());
+        List<Entry> entries;
+        try {
+            entries = entriesFrom(peer.nextIndex);
+        } catch (UncheckedIOException unreadable) {
+            if (peer.nextIndex > log.deliveredIndex()) {
+                throw unreadable; // this node needs the entry, too
+            }
+            peer.awaitSnapshot(peer.nextIndex);
+            return;
         }
         int bytes = 0;
         for (Entry entry : entries) {
@@ -318,6 +324,12 @@ final class Leader {
         sendAppend(id, peer, prev, entries, step);
     }
 
+    private List<Entry> entriesFrom(long index) {
+        return index > log.lastIndex()
+                ? List.of()
+                : log.entries(index, settings.batchBytesMax(), settings.batchCountMax());
+    }
+
     /**
      * Asks a silent peer whether it has what was sent, without sending that again: over a slow line
      * it is still on its way, and arrives before the question. Otherwise the peer says what is
@@ -326,7 +338,7 @@ final class Leader {
     private void ask(int id, Progress peer, Step step) {
         long prev = peer.nextIndex - 1;
         if (log.termAt(prev) == Log.UNKNOWN) {
-            peer.awaitSnapshot();
+            peer.awaitSnapshot(log.mark().index());
         } else {
             peer.asked(step.nowNanos);
             sendAppend(id, peer, prev, List.of(), step);
@@ -429,9 +441,23 @@ final class Leader {
                     isPossible(reply.index()) ? reply.index() : reply.prevIndex(),
                     step);
             peer.received(reply.prevIndex(), step.nowNanos);
+            reviewCatchUp(peer, step.nowNanos);
         } else {
             long hint = log.newestWithTermUpTo(reply.indexTerm(), reply.index());
             peer.refused(reply.prevIndex(), hint);
+        }
+    }
+
+    /** Changes to a snapshot if the entries that a peer lacks would take too long. */
+    private void reviewCatchUp(Progress peer, long nowNanos) {
+        if (peer.mode != Progress.Mode.PIPELINE || peer.matchIndex >= committedAtHeartbeat) {
+            peer.rate.restart(nowNanos);
+        } else if (peer.rate.isMeasured(nowNanos)) {
+            long missingCount = log.deliveredIndex() + 1 - peer.nextIndex;
+            if (peer.rate.favoursSnapshot(missingCount, snapshotSender.costBytes())) {
+                peer.awaitSnapshot(log.deliveredIndex());
+            }
+            peer.rate.restart(nowNanos);
         }
     }
 
@@ -486,7 +512,8 @@ final class Leader {
 
     private void accepted(int id, Progress peer, long index, Step step) {
         peer.accepted(index, step.nowNanos);
-        if (peer.mode == Progress.Mode.SNAPSHOT && peer.matchIndex >= log.mark().index()) {
+        if (peer.mode == Progress.Mode.SNAPSHOT
+                && peer.matchIndex >= Math.max(log.mark().index(), peer.snapshotIndexMin)) {
             snapshotSender.forget(id);
             peer.probe(peer.matchIndex + 1);
         }

@@ -10,17 +10,19 @@ final class Progress {
         PROBE,
         /** As many as the window holds, without waiting for answers. */
         PIPELINE,
-        /** None: entries that the peer needs are no longer in the journal. */
+        /** None: the entries that the peer needs are deleted, unreadable or too many. */
         SNAPSHOT
     }
 
-    private record Flight(long lastIndex, int bytes) {}
+    private record Flight(long lastIndex, int count, int bytes) {}
 
     private final Deque<Flight> flights = new ArrayDeque<>();
     private long flightBytes;
     Mode mode = Mode.PROBE;
     long matchIndex; // the journals durably agree up to here
     long nextIndex; // matchIndex < nextIndex
+    long snapshotIndexMin; // in the mode SNAPSHOT: an older snapshot would not help
+    final CatchUpRate rate;
     long heardNanos;
     long connectedNanos; // the newest connection, or the election
     private long progressNanos; // last progress, or first message in flight
@@ -33,6 +35,7 @@ final class Progress {
 
     Progress(long nextIndex, long nowNanos) {
         this.nextIndex = nextIndex;
+        this.rate = new CatchUpRate(nowNanos);
         this.heardNanos = nowNanos;
         this.connectedNanos = nowNanos;
     }
@@ -74,6 +77,7 @@ final class Progress {
      * @return whether the peer has restarted, and may have forgotten everything
      */
     boolean heard(long newIncarnation, boolean newDoubtful, long logLastIndex, long nowNanos) {
+        rate.heard(nowNanos - heardNanos, nowNanos);
         heardNanos = nowNanos;
         doubtful = newDoubtful;
         boolean restarted = incarnation != 0 && incarnation != newIncarnation;
@@ -90,7 +94,7 @@ final class Progress {
         if (flights.isEmpty()) {
             progressNanos = nowNanos;
         }
-        flights.addLast(new Flight(lastIndex, bytes));
+        flights.addLast(new Flight(lastIndex, (int) (lastIndex + 1 - nextIndex), bytes));
         flightBytes += bytes;
         if (mode == Mode.PIPELINE) {
             nextIndex = lastIndex + 1;
@@ -121,7 +125,9 @@ final class Progress {
             nextIndex = flights.isEmpty() ? nextIndex : flights.peekLast().lastIndex() + 1;
         }
         while (!flights.isEmpty() && flights.peekFirst().lastIndex() <= index) {
-            flightBytes -= flights.removeFirst().bytes();
+            Flight flight = flights.removeFirst();
+            flightBytes -= flight.bytes();
+            rate.received(flight.count(), flight.bytes());
             progressNanos = nowNanos;
         }
     }
@@ -152,8 +158,10 @@ final class Progress {
         clearFlights();
     }
 
-    void awaitSnapshot() {
+    /** Sends no entries until the peer has a snapshot that contains entry {@code indexMin}. */
+    void awaitSnapshot(long indexMin) {
         mode = Mode.SNAPSHOT;
+        snapshotIndexMin = indexMin;
         clearFlights();
     }
 

@@ -12,6 +12,11 @@ import org.jpmxcfs.transport.raft.wire.Message;
 final class SnapshotSender {
     private static final int WINDOW_CHUNKS = 4;
 
+    /**
+     * Taking and installing even a small snapshot costs as much as this many windows of entries.
+     */
+    private static final int OVERHEAD_WINDOWS = 4;
+
     private record Snapshot(SnapshotMetadata mark, long totalBytes, byte[] digest) {}
 
     private static final class Transfer {
@@ -72,14 +77,23 @@ final class SnapshotSender {
         transfers.remove(id);
     }
 
-    /** Sends a peer the next chunks of a snapshot; requests a snapshot if there is none. */
-    void send(int id, Step step) {
+    /** The size of the entries that take about as long as a snapshot. */
+    long costBytes() {
+        return source.stateBytes() + (long) OVERHEAD_WINDOWS * settings.windowBytesMax();
+    }
+
+    /**
+     * Sends a peer the next chunks of a snapshot that contains entry {@code indexMin}; requests a
+     * snapshot if there is none. The source keeps only the newest, so a transfer of another one
+     * starts over.
+     */
+    void send(int id, long indexMin, Step step) {
+        if (newest == null || newest.mark().index() < Math.max(indexMin, log.mark().index())) {
+            requestSnapshot(step);
+            return;
+        }
         Transfer transfer = transfers.get(id);
-        if (transfer == null || transfer.snapshot.mark().index() < log.mark().index()) {
-            if (!isUsable(newest)) {
-                requestSnapshot(step);
-                return;
-            }
+        if (transfer == null || !transfer.snapshot.equals(newest)) {
             transfer = new Transfer(newest, step.nowNanos);
             transfers.put(id, transfer);
         }
@@ -124,10 +138,6 @@ final class SnapshotSender {
             transfer.askedAt = 0;
         }
         return false;
-    }
-
-    private boolean isUsable(Snapshot snapshot) {
-        return snapshot != null && snapshot.mark().index() >= log.mark().index();
     }
 
     private void requestSnapshot(Step step) {

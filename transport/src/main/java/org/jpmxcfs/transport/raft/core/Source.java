@@ -24,9 +24,15 @@ public interface Source {
      * @param bytesMax stop before the entry that would exceed this, except the first
      * @param countMax stop after this many, 1 or more
      * @return at least one entry
-     * @throws java.io.UncheckedIOException when the journal cannot be read; the node then stops
+     * @throws java.io.UncheckedIOException when the first one cannot be read. A peer then gets a
+     *     snapshot; the node stops only if it has not applied that entry itself
      */
     List<Entry> entries(long fromIndex, int bytesMax, int countMax);
+
+    /** About how large a snapshot would be now; 0 if it is small or unknown. */
+    default long stateBytes() {
+        return 0;
+    }
 
     /**
      * Bytes of the snapshot at {@code mark}, last announced by {@link Input.SnapshotTaken}.

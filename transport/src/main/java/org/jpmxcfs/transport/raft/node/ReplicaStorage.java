@@ -1,9 +1,7 @@
 package org.jpmxcfs.transport.raft.node;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -28,7 +26,6 @@ import org.jpmxcfs.transport.raft.core.Replica;
 import org.jpmxcfs.transport.raft.core.ReplicaRecovery;
 import org.jpmxcfs.transport.raft.core.Source;
 import org.jpmxcfs.transport.raft.core.Step;
-import org.jpmxcfs.transport.raft.core.Weight;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +45,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     private final MarkFile marks;
     private final RollbackDetector rollback;
     private final SnapshotFiles snapshots;
+    private final BatchReader batches;
     private final boolean isDurableAtOnce;
     private final Executor loop;
     private final Supplier<Optional<SnapshotMetadata>> release;
@@ -78,6 +76,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         this.marks = marks;
         this.rollback = rollback;
         this.snapshots = new SnapshotFiles(config.directory());
+        this.batches = new BatchReader(journal);
         this.isDurableAtOnce = config.durability() == Durability.BATCH;
         this.loop = loop;
         this.release = release;
@@ -103,6 +102,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
      */
     ReplicaRecovery recover() throws IOException {
         snapshots.clear();
+        batches.forgetPositions();
         marks.settle(journal, state.appliedIndex());
         journal.sync(journal.lastIndex());
         SnapshotMetadata mark = marks.mark();
@@ -186,6 +186,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     @Override
     public void restartAt(SnapshotMetadata mark) throws IOException {
+        batches.forgetPositions();
         journal.restartAt(mark.index() + 1);
         rollback.endsAt(mark.index());
         marks.restartAt(mark);
@@ -194,6 +195,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     @Override
     public void truncateFrom(long index) throws IOException {
+        batches.forgetPositions();
         rollback.endsAt(index - 1);
         write(() -> journal.truncateFrom(index));
     }
@@ -258,21 +260,17 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     @Override
     public List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
-        List<Entry> entries = new ArrayList<>();
-        try (JournalReader reader = journal.reader(fromIndex)) {
-            long bytes = 0;
-            while (entries.size() < countMax) {
-                Entry entry = reader.next();
-                bytes += entry == null ? 0 : Weight.of(entry);
-                if (entry == null || (!entries.isEmpty() && bytes > bytesMax)) {
-                    break;
-                }
-                entries.add(entry);
-            }
-            return entries;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return batches.read(fromIndex, bytesMax, countMax);
+    }
+
+    /** Which entry could not be read for a peer, in one line; normally empty. Any thread. */
+    Optional<String> damage() {
+        return batches.damage();
+    }
+
+    @Override
+    public long stateBytes() {
+        return state.totalBytes();
     }
 
     @Override

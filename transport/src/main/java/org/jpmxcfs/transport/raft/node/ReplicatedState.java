@@ -15,6 +15,11 @@ public interface ReplicatedState extends StateMachine, Arbiter {
      */
     boolean isDone(int nodeId, long requestId);
 
+    /** About how large a copy of the state would be; 0 if it is small or unknown. */
+    default long totalBytes() {
+        return 0;
+    }
+
     /**
      * Writes a copy of the state to a file while entries go on being applied. Called by a worker
      * thread.

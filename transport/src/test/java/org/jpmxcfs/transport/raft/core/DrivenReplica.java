@@ -2,6 +2,8 @@ package org.jpmxcfs.transport.raft.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,8 @@ final class DrivenReplica
     final List<Long> answered = new ArrayList<>(); // requests
     Ballot ballot;
     long now;
+    long unreadableIndex; // 0 for none
+    long stateBytes;
 
     // Of the last call that a test has made.
     final List<String> effects = new ArrayList<>();
@@ -230,7 +234,15 @@ final class DrivenReplica
 
     @Override
     public List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
+        if (fromIndex == unreadableIndex) {
+            throw new UncheckedIOException(new IOException("damaged"));
+        }
         return journal.tailMap(fromIndex).values().stream().limit(countMax).toList();
+    }
+
+    @Override
+    public long stateBytes() {
+        return stateBytes;
     }
 
     @Override

@@ -133,6 +133,17 @@ class SnapshotSenderTest {
         assertEquals(Long.MAX_VALUE, sender.neededAfter());
     }
 
+    @Test
+    void shouldRequestAnotherSnapshotIfThePresentOneIsTooOldForAPeer() {
+        sendWhole();
+        Step step = new Step(1);
+
+        sender.send(PEER + 1, 11, step);
+
+        assertTrue(step.takesSnapshot);
+        assertEquals(List.of(), step.send);
+    }
+
     private void sendWhole() {
         begin(TOTAL_BYTES);
         assertEquals(1, chunksAt(0));
@@ -140,7 +151,7 @@ class SnapshotSenderTest {
 
     private void begin(int totalBytes) {
         Step asks = new Step(0);
-        sender.send(PEER, asks);
+        sender.send(PEER, 0, asks);
         assertTrue(asks.takesSnapshot);
         sender.taken(new Input.SnapshotTaken(10, totalBytes, new byte[32]));
     }
@@ -155,7 +166,7 @@ class SnapshotSenderTest {
 
     private List<Integer> offsetsAt(long nowNanos) {
         Step step = new Step(nowNanos);
-        sender.send(PEER, step);
+        sender.send(PEER, 0, step);
         return step.send.stream()
                 .map(sent -> (int) ((Message.SnapshotChunk) sent.message()).offset())
                 .toList();

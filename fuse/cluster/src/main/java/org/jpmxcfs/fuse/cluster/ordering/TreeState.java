@@ -89,6 +89,11 @@ public class TreeState implements ReplicatedState {
     }
 
     @Override
+    public long totalBytes() {
+        return materializer.tree().totalBytes();
+    }
+
+    @Override
     public long copyTo(Path file) throws IOException {
         return materializer.copyTo(file);
     }

@@ -1,0 +1,59 @@
+package org.jpmxcfs.transport.raft.core;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures how fast a peer that is behind receives the entries that it lacks.
+ *
+ * <p>Entries are better than a snapshot, which leaves a gap in the peer's history. But the peer has
+ * no quorum until it has all of them. So it gets entries for one period, and further ones only if
+ * the next period would complete them.
+ */
+final class CatchUpRate {
+    static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A period with a longer silence has measured an outage, and does not count. */
+    private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    private long periodStartNanos;
+    private long receivedCount; // entries, in this period
+    private long receivedBytes;
+
+    CatchUpRate(long nowNanos) {
+        periodStartNanos = nowNanos;
+    }
+
+    /** The peer has sent a message, the first one for {@code silentNanos}. */
+    void heard(long silentNanos, long nowNanos) {
+        if (silentNanos > SILENCE_NANOS_MAX) {
+            restart(nowNanos);
+        }
+    }
+
+    /** The peer has confirmed a message with so many entries. */
+    void received(int count, int bytes) {
+        receivedCount += count;
+        receivedBytes += bytes;
+    }
+
+    /** Whether a whole period has been measured. */
+    boolean isMeasured(long nowNanos) {
+        return nowNanos - periodStartNanos >= PERIOD_NANOS;
+    }
+
+    /**
+     * Whether the missing entries would take longer than another period, and longer than a
+     * snapshot.
+     */
+    boolean favoursSnapshot(long missingCount, long snapshotBytes) {
+        return receivedCount > 0
+                && missingCount > receivedCount
+                && missingCount * (receivedBytes / receivedCount) > snapshotBytes;
+    }
+
+    void restart(long nowNanos) {
+        periodStartNanos = nowNanos;
+        receivedCount = 0;
+        receivedBytes = 0;
+    }
+}

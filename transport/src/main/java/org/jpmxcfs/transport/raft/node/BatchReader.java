@@ -1,0 +1,102 @@
+package org.jpmxcfs.transport.raft.node;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.log.Journal;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.RecordPosition;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.transport.raft.core.Source;
+import org.jpmxcfs.transport.raft.core.Weight;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads batches of entries from the journal, and remembers damage that it meets. For the loop
+ * thread, except {@link #damage}.
+ */
+final class BatchReader {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);
+
+    private record Damage(long index, String text) {}
+
+    private final Journal journal;
+
+    // Where a batch has ended, by the index of the next entry. Without it, each batch would scan
+    // its segment from the start. No reader stays open, since that would pin the segment.
+    private final Map<Long, RecordPosition> positions = new HashMap<>();
+
+    private volatile Optional<Damage> damage = Optional.empty();
+
+    BatchReader(Journal journal) {
+        this.journal = journal;
+    }
+
+    /** See {@link Source#entries}. The batch ends before an entry that cannot be read. */
+    List<Entry> read(long fromIndex, int bytesMax, int countMax) {
+        List<Entry> entries = new ArrayList<>();
+        try (JournalReader reader = open(fromIndex)) {
+            long bytes = 0;
+            while (entries.size() < countMax) {
+                Entry entry = reader.next();
+                bytes += entry == null ? 0 : Weight.of(entry);
+                if (entry == null || (!entries.isEmpty() && bytes > bytesMax)) {
+                    break;
+                }
+                entries.add(entry);
+            }
+            remember(fromIndex + entries.size(), reader.position());
+        } catch (IOException e) {
+            if (entries.isEmpty()) {
+                report(fromIndex, e);
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+        }
+        return entries;
+    }
+
+    private JournalReader open(long index) throws JournalException {
+        if (index < journal.firstIndex()) {
+            throw new JournalException(
+                    JournalException.Reason.DAMAGED,
+                    "entry %d cannot be read: its segment is missing; run 'jpmxcfs journal verify'"
+                            .formatted(index));
+        }
+        return journal.reader(index, positions.remove(index));
+    }
+
+    private void remember(long nextIndex, RecordPosition position) {
+        if (positions.size() > Limits.MEMBERS_MAX) { // those of finished transfers accumulate
+            positions.clear();
+        }
+        positions.put(nextIndex, position);
+    }
+
+    /** Must be called when entries may be replaced. */
+    void forgetPositions() {
+        positions.clear();
+    }
+
+    private void report(long index, IOException cause) {
+        String text =
+                "a member that is behind gets a snapshot instead of damaged entries: "
+                        + cause.getMessage();
+        Optional<Damage> found = Optional.of(new Damage(index, text));
+        if (!found.equals(damage)) {
+            LOG.warn(text);
+        }
+        damage = found;
+    }
+
+    /** The newest damage, until the journal no longer has that entry. Any thread. */
+    Optional<String> damage() {
+        return damage.filter(found -> found.index() >= journal.firstIndex()).map(Damage::text);
+    }
+}

@@ -1,0 +1,146 @@
+package org.jpmxcfs.transport.raft.core;
+
+import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.PEER_INCARNATION;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.transport.raft.wire.Message;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Node 3 returns with an empty journal. It gets entries, unless a snapshot is the better way. */
+class CatchUpTest {
+    private static final int AWAY = 3;
+    private static final int ENTRIES = 500;
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** One entry is in flight at a time. */
+    private static final RaftSettings SETTINGS =
+            new RaftSettings(100, 1, 100, 1000, 1 << 20, 1000, 10);
+
+    private final DrivenReplica leader =
+            new DrivenReplica(
+                    SETTINGS,
+                    Doubt.NONE,
+                    members(3),
+                    LongStream.generate(() -> 1).limit(ENTRIES).toArray());
+    private long received;
+    private boolean hasTakenSnapshot;
+
+    @BeforeEach
+    void elect() {
+        leader.elected();
+    }
+
+    @Test
+    void shouldSendAllEntriesIfASecondPeriodCompletesThem() {
+        reportEmptyJournal();
+
+        receive(3, 170);
+
+        assertFalse(hasTakenSnapshot);
+        assertEquals(leader.lastIndex(), received);
+    }
+
+    @Test
+    void shouldSendASnapshotIfTheEntriesWouldTakeLonger() {
+        reportEmptyJournal();
+
+        receive(2, 95);
+        assertFalse(hasTakenSnapshot);
+
+        receive(2, 10);
+        assertTrue(hasTakenSnapshot);
+    }
+
+    @Test
+    void shouldKeepSendingEntriesIfTheSnapshotIsLargerThanThey() {
+        leader.stateBytes = 1 << 20;
+        reportEmptyJournal();
+
+        receive(2, 260);
+
+        assertFalse(hasTakenSnapshot);
+        assertEquals(leader.lastIndex(), received);
+    }
+
+    @Test
+    void shouldNotTakeAnOutageForASlowRate() {
+        reportEmptyJournal();
+        receive(3, 5);
+
+        receive(0, 150);
+        receive(3, 170);
+
+        assertFalse(hasTakenSnapshot);
+        assertEquals(leader.lastIndex(), received);
+    }
+
+    @Test
+    void shouldSendASnapshotInPlaceOfAnUnreadableEntryAndThenEntriesAgain() {
+        // given
+        reportEmptyJournal();
+        leader.unreadableIndex = 5;
+
+        // when
+        receive(4, 1);
+        leader.take(new Input.SnapshotTaken(ENTRIES, 10, new byte[32]));
+
+        // then
+        assertEquals(ENTRIES, leader.sentOne(AWAY, Message.SnapshotChunk.class).mark().index());
+        leader.receive(
+                AWAY, new Message.SnapshotReply(leader.term(), ENTRIES, 0, true, PEER_INCARNATION));
+        assertEquals(ENTRIES, leader.sentOne(AWAY, Message.Append.class).prevIndex());
+    }
+
+    @Test
+    void shouldKeepWaitingForTheSnapshotWhenThePeerRepeatsItsPosition() {
+        reportEmptyJournal();
+        leader.unreadableIndex = 5;
+        receive(4, 1);
+        leader.unreadableIndex = 0;
+
+        leader.acknowledge(AWAY, 4);
+
+        assertEquals(List.of(), leader.sent(AWAY, Message.Append.class));
+    }
+
+    @Test
+    void shouldEndAtAnUnreadableEntryThatItHasNotAppliedItself() {
+        leader.unreadableIndex = 1;
+
+        assertThrows(UncheckedIOException.class, this::refuseProbe);
+    }
+
+    private void reportEmptyJournal() {
+        leader.acknowledgedBy(2).pass(2 * TICK_NANOS);
+        refuseProbe();
+    }
+
+    private void refuseProbe() {
+        leader.receive(
+                AWAY,
+                new Message.AppendReply(
+                        leader.term(), false, ENTRIES, 0, 0, PEER_INCARNATION, false, 0));
+    }
+
+    /** The peer confirms so many entries in each tick, while node 2 keeps the majority. */
+    private void receive(int entriesPerTick, int ticks) {
+        for (int tick = 0; tick < ticks; tick++) {
+            leader.acknowledgedBy(2).pass(TICK_NANOS);
+            for (int i = 0; i < entriesPerTick && received < leader.lastIndex(); i++) {
+                received += hasTakenSnapshot ? 0 : 1;
+                leader.acknowledge(AWAY, received);
+                hasTakenSnapshot |= leader.effects.contains("snapshot");
+            }
+        }
+    }
+}
