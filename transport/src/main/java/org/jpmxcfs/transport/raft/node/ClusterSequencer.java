@@ -52,6 +52,8 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     private static final long STOP_SECONDS_MAX = 5;
     private static final String STALLED =
             "the thread that replicates the cluster's changes is not making progress: the machine is short of processor time (see 'uptime'), or the disk of the data directory hangs (see 'dmesg')";
+    private static final String TIMED_OUT =
+            "the last change on this node has timed out, although the node has quorum: look for a slow member in 'jpmxcfs cluster status', and switch off any clone of this machine";
 
     private final ClusterConfig config;
     private final Journal journal;
@@ -299,6 +301,11 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     @Override
     public Optional<String> trouble() {
         return Stream.of(suspension, status().trouble()).filter(why -> !why.isEmpty()).findFirst();
+    }
+
+    /** A fault that does not keep this node from taking part, in one line; normally empty. */
+    public Optional<String> warning() {
+        return loop.hasTimedOut() ? Optional.of(TIMED_OUT) : loop.damage();
     }
 
     @Override

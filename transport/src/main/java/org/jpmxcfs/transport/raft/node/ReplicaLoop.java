@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -50,6 +51,7 @@ final class ReplicaLoop {
     private static final long RETRY_MILLIS = 1000;
     private static final long INSTALL_RETRY_MILLIS = 5_000; // the whole state is sent again
     private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long TIMEOUT_REPORT_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long MICROS_PER_MILLI = 1000;
 
     private final ClusterConfig config;
@@ -76,6 +78,7 @@ final class ReplicaLoop {
     private volatile ClusterStatus status;
     private volatile long appliedIndex; // newest entry that readers see
     private volatile long droppableIndex; // any thread sets it
+    private volatile OptionalLong timedOutNanos = OptionalLong.empty(); // of the newest change
 
     private Links links;
     private ClusterListener listener;
@@ -195,6 +198,16 @@ final class ReplicaLoop {
     /** The status that the loop has published last. */
     ClusterStatus status() {
         return status;
+    }
+
+    /** Whether the newest change of this node has timed out lately, although it had quorum. */
+    boolean hasTimedOut() {
+        OptionalLong at = timedOutNanos;
+        return at.isPresent() && nanos() - at.getAsLong() < TIMEOUT_REPORT_NANOS;
+    }
+
+    Optional<String> damage() {
+        return storage.damage();
     }
 
     int electionsLastDay() {
@@ -355,13 +368,20 @@ final class ReplicaLoop {
             appliedIndex = entry.index();
             if (requestId != 0) {
                 firstApplied.complete(null);
-                calls.answer(requestId, outcome);
+                answer(requestId, outcome);
             }
         }
 
         @Override
         public void refuse(long requestId, Refusal why) {
-            calls.answer(requestId, Outcome.refused(why));
+            answer(requestId, Outcome.refused(why));
+        }
+
+        private void answer(long requestId, Outcome outcome) {
+            boolean hasTimedOut =
+                    outcome.refusal() == Refusal.TIMED_OUT && replica.acceptsChanges();
+            timedOutNanos = hasTimedOut ? OptionalLong.of(nanos()) : OptionalLong.empty();
+            calls.answer(requestId, outcome);
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -97,6 +98,20 @@ class ClusterSequencerTest {
             Outcome outcome = leader.submit("a");
 
             assertEquals(Refusal.TIMED_OUT, outcome.refusal());
+        }
+    }
+
+    @Test
+    void shouldWarnOfAChangeThatTimesOutDespiteQuorumUntilOneSucceeds() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 3)) {
+            TestNode node = cluster.follower();
+            assertEquals(Optional.empty(), node.sequencer().warning());
+
+            assertEquals(Refusal.TIMED_OUT, node.submit(RecordedState.LATE).refusal());
+            assertTrue(node.sequencer().warning().orElseThrow().contains("has timed out"));
+
+            assertTrue(node.submit("a").isDone());
+            assertEquals(Optional.empty(), node.sequencer().warning());
         }
     }
 

@@ -14,12 +14,16 @@ import java.util.Map;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.model.Refusal;
 
 /**
  * A small state machine: the names that were created, in order, each request once. Its "database"
  * is a file that is written by {@link #flush} and replaced by {@link #install}.
  */
 final class RecordedState implements ReplicatedState {
+    /** A request for this name is refused, as the tree refuses one with an outdated number. */
+    static final String LATE = "late";
+
     private final Path database;
     private final List<String> names = new ArrayList<>();
     private final Map<String, Integer> requests = new HashMap<>(); // place of its name
@@ -45,6 +49,9 @@ final class RecordedState implements ReplicatedState {
         appliedIndex = entry.index();
         if (!(entry.mutation() instanceof Mutation.Create create)) {
             return Outcome.done();
+        }
+        if (create.at().path().equals(LATE)) {
+            return Outcome.refused(Refusal.TIMED_OUT);
         }
         String request = entry.origin() + "/" + entry.requestId();
         Integer place = requests.putIfAbsent(request, names.size());
