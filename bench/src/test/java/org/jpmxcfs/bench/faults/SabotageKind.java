@@ -364,6 +364,42 @@ enum SabotageKind {
             ClusterScenario.PARTIAL_PARTITION,
             1),
 
+    NEEDED_VOTER_REMOVED(
+            "a leader removes a voter that the quorum needs",
+            "own rule",
+            "transport.raft.core.Reconfiguration",
+            "!member.voter() || keepsQuorum(next, nowNanos)",
+            "true",
+            ClusterScenario.RANDOM_OPERATOR,
+            50),
+
+    OLD_DAMAGE_ENDS_LEADER(
+            "a leader ends at an old entry that it cannot read",
+            "own rule",
+            "transport.raft.core.Leader",
+            "peer.nextIndex > log.deliveredIndex()",
+            "true",
+            ClusterScenario.RANDOM_OPERATOR,
+            50),
+
+    CLONE_OVERTAKES_FOR_EVER(
+            "the requests of a member stay behind those of its clone",
+            "own rule",
+            "transport.raft.core.RequestNumbers",
+            "known >= next",
+            "known >= next && next == identity.firstRequestId()",
+            ClusterScenario.RANDOM_OPERATOR,
+            50),
+
+    ALL_ENTRIES_REPLAYED(
+            "a member gets all entries that it has missed, however long that takes",
+            "own rule",
+            "transport.raft.core.CatchUpRate",
+            "receivedCount > 0",
+            "false",
+            ClusterScenario.RANDOM_OPERATOR,
+            50),
+
     CHANGE_AFTER_DECISION(
             "a change takes effect after the cluster has decided for its other engine",
             "own rule",

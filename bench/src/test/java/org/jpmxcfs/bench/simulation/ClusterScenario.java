@@ -28,6 +28,9 @@ public enum ClusterScenario implements LongConsumer {
     /** The same, where a majority continues from earlier disks in the end. */
     RANDOM_ROLLBACK(seed -> Simulation.run(seed, p -> p.ending() == Plan.Ending.ROLLBACK)),
 
+    /** The same, where an administrator changes members and makes slips in the end. */
+    RANDOM_OPERATOR(seed -> Simulation.run(seed, p -> p.ending() == Plan.Ending.OPERATOR)),
+
     /**
      * A leader has an entry on one other node, and another one leads in between. Figure 3.7 of
      * Ongaro's dissertation: the entry reaches a majority later, and does not count by itself.

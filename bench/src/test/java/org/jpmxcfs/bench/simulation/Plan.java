@@ -53,7 +53,9 @@ record Plan(
         /** A majority continues from earlier disks without noticing it. */
         ROLLBACK,
         /** A majority is permanently slow, and the others may fail: see {@link Liveness}. */
-        SLOW_MAJORITY
+        SLOW_MAJORITY,
+        /** An administrator changes members and makes slips: see {@link Operator}. */
+        OPERATOR
     }
 
     static Plan random(RandomGenerator random) {
@@ -83,6 +85,7 @@ record Plan(
                     case 0 -> isPlain ? Ending.POWER_FAILURE : Ending.HEALED;
                     case 1 -> isPlain ? Ending.ROLLBACK : Ending.HEALED;
                     case 2 -> Ending.SLOW_MAJORITY;
+                    case 3 -> Ending.OPERATOR;
                     default -> Ending.HEALED;
                 };
         boolean isSlow = plan.lossPercent == 0 && plan.duplicatePercent == 0;

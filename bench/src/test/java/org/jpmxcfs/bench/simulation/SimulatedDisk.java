@@ -1,5 +1,7 @@
 package org.jpmxcfs.bench.simulation;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -25,6 +27,7 @@ final class SimulatedDisk {
     private FakeStore tree;
     private Doubt doubt;
     private boolean forgetful; // in doubt for another reason than being new
+    private long unreadableIndex; // of an entry that the view holds; 0 for none
     private long requestBlock; // counts the starts
     private Outside outside = new Outside(Ballot.NONE, 0, false);
 
@@ -59,6 +62,7 @@ final class SimulatedDisk {
         tree = copy.tree;
         doubt = copy.doubt;
         requestBlock = copy.requestBlock;
+        unreadableIndex = copy.unreadableIndex;
         generation++;
     }
 
@@ -230,11 +234,15 @@ final class SimulatedDisk {
     }
 
     List<Entry> entries(long from, int bytesMax, int countMax) {
+        if (from == unreadableIndex) {
+            throw new UncheckedIOException(new IOException("entry " + from + " is damaged"));
+        }
         List<Entry> found = new ArrayList<>();
         int bytes = 0;
         for (int i = position(from); i < entries.size() && found.size() < countMax; i++) {
             bytes += 200;
-            if (!found.isEmpty() && bytes > bytesMax) {
+            if (entries.get(i).index() == unreadableIndex
+                    || (!found.isEmpty() && bytes > bytesMax)) {
                 break;
             }
             found.add(entries.get(i));
@@ -263,6 +271,15 @@ final class SimulatedDisk {
     void damage(RandomGenerator random) {
         cutTo(lastIndex() - (entries.isEmpty() ? 0 : random.nextInt(entries.size() + 1)));
         forget(true);
+    }
+
+    /**
+     * One of the entries after {@code index} that the view holds, if any, can no longer be read.
+     */
+    void damageOldEntryAfter(long index, RandomGenerator random) {
+        if (index < view.index()) {
+            unreadableIndex = random.nextLong(index, view.index()) + 1;
+        }
     }
 
     /** What a start finds; all of it is on stable storage then. */

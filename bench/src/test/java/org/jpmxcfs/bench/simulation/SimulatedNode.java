@@ -83,6 +83,7 @@ final class SimulatedNode
     private boolean diesSoon;
     private boolean dies; // in this step
     private boolean isDiskHanging;
+    private boolean wasCloned;
 
     SimulatedNode(Simulation simulation, RandomGenerator random, int id, List<Member> founders) {
         this.simulation = simulation;
@@ -205,6 +206,15 @@ final class SimulatedNode
         crash();
         disk.rejoin();
         start();
+    }
+
+    /** Another machine with a copy of its disk, which has not started. */
+    SimulatedNode cloneMachine() {
+        SimulatedNode clone = new SimulatedNode(simulation, random, id, List.of());
+        clone.disk.putBack(disk);
+        clone.disk.forget(true);
+        wasCloned = true;
+        return clone;
     }
 
     /** Takes a copy of its disk. */
@@ -405,7 +415,12 @@ final class SimulatedNode
 
     @Override
     public void send(int to, Message message) {
-        loop.perform(() -> simulation.network().send(id, to, message));
+        loop.perform(
+                () -> {
+                    if (simulation.node(id) == this) { // otherwise a clone has its links
+                        simulation.network().send(id, to, message);
+                    }
+                });
     }
 
     @Override
@@ -448,7 +463,9 @@ final class SimulatedNode
         }
         tree.apply(entry, effective);
         simulation.oracle().applied(id, entry, effective, checksum());
-        if (requestId != 0) {
+        if (requestId != 0 && !effective && wasCloned) {
+            simulation.clients().refused(tokens.get(requestId)); // the clone has overtaken it
+        } else if (requestId != 0) {
             long token = tokens.get(requestId);
             simulation.oracle().acknowledged(entry, token);
             simulation.clients().acknowledged(token);

@@ -126,6 +126,7 @@ final class Simulation {
             case POWER_FAILURE -> disasters.failPower();
             case ROLLBACK -> disasters.rollBack();
             case SLOW_MAJORITY -> new Liveness(this, random).check();
+            case OPERATOR -> new Operator(this, random).work();
         }
         settle();
     }
@@ -258,6 +259,12 @@ final class Simulation {
     /** Nothing passes but between these nodes. */
     void connectOnly(SimulatedNode... group) {
         network.connectOnly(Stream.of(group).map(SimulatedNode::id).toList(), nodes.size());
+    }
+
+    /** The peers take this machine for the member with its id, and hear no other one. */
+    void connectInstead(SimulatedNode machine) {
+        nodes.set(machine.id() - 1, machine);
+        network.reconnect(machine.id());
     }
 
     void want(List<Member> members) {

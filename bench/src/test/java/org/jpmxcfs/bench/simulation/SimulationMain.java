@@ -11,8 +11,8 @@ public final class SimulationMain {
             """
             Usage: bench/run simulate FIRST COUNT
             Play the seeds FIRST to FIRST + COUNT - 1: clusters of 3, 5 and 7 nodes with lost, late and
-            doubled messages, partitions, crashes and power cuts, whose invariants are checked at every
-            step.
+            doubled messages, partitions, crashes, power cuts and an operator's slips, whose invariants
+            are checked at every step.
 
             Example:
               bench/run simulate 1 100000

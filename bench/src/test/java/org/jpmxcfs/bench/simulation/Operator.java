@@ -1,0 +1,241 @@
+package org.jpmxcfs.bench.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.transport.raft.core.Input;
+import org.jpmxcfs.transport.seeds.Violation;
+
+/**
+ * An administrator who changes members at random and makes slips, on disks that rot. After each
+ * action, every running member must accept a change.
+ *
+ * <p>The operator stops a member only while a majority of the present voters keeps running. It
+ * takes no such care when it removes one: the cluster has to protect itself.
+ */
+final class Operator {
+    private static final long MILLIS = 1_000_000;
+    private static final long SECONDS = 1000 * MILLIS;
+    private static final int ACTIONS = 8;
+
+    /** The documented time from the start of a member to its quorum, after any absence. */
+    private static final long QUORUM_NANOS_MAX = 30 * SECONDS;
+
+    /** The changes of a long absence would take 50 s on this line. */
+    private static final int SLOW_LINE_BYTES = 7000;
+
+    private static final int LONG_ABSENCE_CHANGES = 300;
+
+    private enum Action {
+        STOP,
+        START,
+        ADD,
+        REMOVE,
+        REPLACE,
+        EMPTY,
+        CLONE,
+        KEEP_AWAY,
+        DAMAGE_OLD_ENTRY,
+        ELECT
+    }
+
+    private final Simulation run;
+    private final RandomGenerator random;
+    private final List<String> done = new ArrayList<>();
+
+    Operator(Simulation run, RandomGenerator random) {
+        this.run = run;
+        this.random = random;
+    }
+
+    void work() {
+        run.settle();
+        for (int i = 0; i < ACTIONS; i++) {
+            Action action = pick(List.of(Action.values()));
+            SimulatedNode node = random.nextInt(3) == 0 ? leader() : pick(members());
+            done.add(action + " " + node.id());
+            carryOut(action, node);
+            requireChanges();
+        }
+    }
+
+    private void carryOut(Action action, SimulatedNode node) {
+        switch (action) {
+            case STOP -> stop(node);
+            case START -> members().stream().filter(n -> !n.isUp()).forEach(SimulatedNode::start);
+            case ADD -> add();
+            case REMOVE -> remove(node);
+            case REPLACE -> {
+                add();
+                remove(node);
+            }
+            case EMPTY -> empty(node);
+            case CLONE -> runClone(node);
+            case KEEP_AWAY -> keepAway(node);
+            case DAMAGE_OLD_ENTRY -> damageMissedEntry(node);
+            case ELECT -> elect();
+        }
+    }
+
+    /** Returns whether the node is down afterwards. */
+    private boolean stop(SimulatedNode node) {
+        if (node.isUp() && isSpare(node)) {
+            if (random.nextBoolean()) {
+                node.stop();
+            } else {
+                node.crash();
+            }
+        }
+        return !node.isUp();
+    }
+
+    private boolean isSpare(SimulatedNode node) {
+        List<Member> voters = leader().replica().members().stream().filter(Member::voter).toList();
+        long running = voters.stream().map(this::nodeOf).filter(n -> n != node && n.isUp()).count();
+        return 2 * running > voters.size();
+    }
+
+    /** A machine that is no member joins, with a new disk. */
+    private void add() {
+        List<SimulatedNode> members = members();
+        List<SimulatedNode> others =
+                run.nodes().stream().filter(n -> !members.contains(n) && !isWanted(n)).toList();
+        if (!others.isEmpty()) {
+            join(pick(others));
+        }
+    }
+
+    private void join(SimulatedNode node) {
+        node.crash();
+        node.disk().rejoin();
+        List<Member> wanted = new ArrayList<>(run.wanted());
+        wanted.add(run.member(node.id()));
+        run.want(wanted);
+        node.start();
+    }
+
+    /** Asks for the removal, as an edit of corosync.conf does. The last node stays. */
+    private void remove(SimulatedNode node) {
+        List<Member> wanted = run.wanted().stream().filter(m -> m.id() != node.id()).toList();
+        if (wanted.stream().anyMatch(member -> member.kind() == Member.Kind.NODE)) {
+            run.want(wanted);
+        }
+    }
+
+    /** A member loses its data directory with its key, so it is removed and joins again. */
+    private void empty(SimulatedNode node) {
+        if (stop(node)) {
+            remove(node);
+            requireChanges();
+            if (!members().contains(node) && !isWanted(node)) {
+                join(node);
+            }
+        }
+    }
+
+    /** The peers admit a clone while the original is cut off; then the clone is switched off. */
+    private void runClone(SimulatedNode original) {
+        if (!original.isUp() || !isSpare(original) || !isWanted(original)) {
+            return;
+        }
+        SimulatedNode clone = original.cloneMachine();
+        run.connectInstead(clone);
+        clone.start();
+        requireChanges();
+        clone.crash();
+        run.connectInstead(original);
+        original.step(new Input.Wanted(run.wanted()));
+    }
+
+    private void keepAway(SimulatedNode node) {
+        if (stop(node)) {
+            change(LONG_ABSENCE_CHANGES);
+            run.network().slowLine(node.id(), SLOW_LINE_BYTES);
+            node.start();
+            requireChanges();
+            run.network().calm();
+        }
+    }
+
+    /** The member is away while an entry that it lacks rots on the disk of the leader. */
+    private void damageMissedEntry(SimulatedNode node) {
+        if (stop(node)) {
+            change(20 + random.nextInt(20));
+            leader().disk().damageOldEntryAfter(node.disk().lastIndex(), random);
+            node.start();
+        }
+    }
+
+    private void elect() {
+        if (random.nextBoolean()) {
+            leader().step(new Input.TransferLeadership());
+        } else {
+            leader().start();
+        }
+    }
+
+    private void change(int count) {
+        for (int i = 0; i < count; i++) {
+            run.clients().submit(leader());
+            run.runFor(5 * MILLIS);
+        }
+        run.runFor(SECONDS);
+    }
+
+    /** Checks the rule, twice: a change of members that was under way has happened in between. */
+    private void requireChanges() {
+        awaitChanges();
+        run.runFor(2 * SECONDS);
+        awaitChanges();
+    }
+
+    private void awaitChanges() {
+        long endNanos = run.now() + QUORUM_NANOS_MAX;
+        for (SimulatedNode node : run.nodes()) {
+            while (node.isUp() && isNeeded(node) && !acceptsChange(node, endNanos)) {
+                Violation.unless(
+                        run.now() < endNanos,
+                        "operator: node %d accepts no change after %s%s",
+                        node.id(),
+                        done,
+                        run);
+            }
+        }
+    }
+
+    private boolean acceptsChange(SimulatedNode node, long endNanos) {
+        long token = run.clients().submit(node);
+        do {
+            run.runFor(100 * MILLIS);
+        } while (!run.clients().isAnswered(token) && node.isUp() && run.now() < endNanos);
+        return run.clients().isAcknowledged(token);
+    }
+
+    /** Whether a node is wanted, or its removal has been held back. */
+    private boolean isNeeded(SimulatedNode node) {
+        return isWanted(node) || members().contains(node);
+    }
+
+    private boolean isWanted(SimulatedNode node) {
+        return run.wanted().contains(run.member(node.id()));
+    }
+
+    private List<SimulatedNode> members() {
+        return leader().replica().members().stream().map(this::nodeOf).toList();
+    }
+
+    private SimulatedNode leader() {
+        run.runUntil(
+                "operator: a leader after " + done, QUORUM_NANOS_MAX, () -> run.leader() != null);
+        return run.leader();
+    }
+
+    private SimulatedNode nodeOf(Member member) {
+        return run.node(member.id());
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
