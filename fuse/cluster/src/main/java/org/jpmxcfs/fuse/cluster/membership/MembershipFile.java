@@ -54,7 +54,7 @@ public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
         change(present -> without(node, present));
     }
 
-    private CorosyncConf without(String node, CorosyncConf present) throws IOException {
+    CorosyncConf without(String node, CorosyncConf present) throws IOException {
         if (present.member(node).isEmpty()) {
             throw new UserException(
                     "cluster %s has no node %s; corosync.conf lists its nodes"

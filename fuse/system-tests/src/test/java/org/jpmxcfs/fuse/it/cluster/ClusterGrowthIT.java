@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.it.cluster;
 
 import static org.jpmxcfs.fuse.it.cluster.Cluster.patiently;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,6 +24,8 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,6 +69,7 @@ class ClusterGrowthIT {
         bringTheTreeToANodeThatJoins();
         sayInOneLineWhyANodeCannotJoin();
         bringTheStateToANodeWhoseEntriesAreGone();
+        keepAVoterThatTheQuorumNeeds();
         goOnWhenTheLeaderIsRemoved();
         keepTheRemovedNodeOutWhetherItRunsOrIsStartedAgain();
         takeTheRemovedNodeAgainWithAnIdThatNoneHasHad();
@@ -191,6 +195,49 @@ class ClusterGrowthIT {
         cluster.awaitQuorate();
         patiently(() -> Files.writeString(away.path("from-returned"), "x"));
         cluster.awaitEqual();
+    }
+
+    private void keepAVoterThatTheQuorumNeeds() throws Exception {
+        // given
+        Member down = cluster.member(3);
+        List<Member> running = cluster.others(down);
+        down.stop();
+        Member needed = cluster.awaitLeader(running);
+        Member other = running.get(running.get(0) == needed ? 1 : 0);
+        Until.holds("node3 is offline", () -> other.status().order().onlineCount() == 2);
+        Path file = other.path(CorosyncConf.PATH);
+        byte[] before = Files.readAllBytes(file);
+
+        // when the command is asked, then it refuses
+        requireLine("first start or remove node3", other.command("remove", needed.name()));
+        assertArrayEquals(before, Files.readAllBytes(file));
+
+        // when the file is edited, and there is an election
+        byte[] edited = CorosyncConf.parse(before).withoutNode(needed.name()).toBytes();
+        patiently(() -> Files.write(file, edited));
+        needed.stop();
+        needed.start();
+
+        // then the removal waits, and Proxmox still sees the node
+        for (Member member : running) {
+            patiently(() -> Files.writeString(member.path("while-it-waits"), "x"));
+            Until.holds(
+                    member.name() + " says why",
+                    () -> member.status().order().cluster().trouble().contains("waits for node3"));
+            String shown = Files.readString(member.path(".members"));
+            assertTrue(shown.contains("\"" + needed.name() + "\": {"), shown);
+        }
+        patiently(() -> Files.write(file, ConfigVersion.successor(before, edited)));
+        for (Member member : running) {
+            Until.holds(
+                    "it is cancelled", () -> member.status().order().cluster().trouble().isEmpty());
+        }
+        down.start();
+        cluster.awaitQuorate();
+        cluster.awaitEqual();
+        for (Member member : running) {
+            Until.holds("all are online", () -> member.status().order().onlineCount() == 3);
+        }
     }
 
     private void goOnWhenTheLeaderIsRemoved() throws Exception {

@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
+import org.jpmxcfs.fuse.cluster.membership.MemberRemoval;
 import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.membership.PlannedInvitation;
 import org.jpmxcfs.fuse.cluster.membership.Token;
@@ -37,7 +38,6 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.util.FileTree;
-import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -64,7 +64,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class ClusterCommand extends CommandGroup {
     private static final int FIRST_ID = 1;
-    private static final Duration GONE_WITHIN = Duration.ofSeconds(30);
 
     private record Created(String cluster, String node, List<String> addresses, int port) {}
 
@@ -271,7 +270,7 @@ public final class ClusterCommand extends CommandGroup {
                 "Remove a witness, or a node that will join again; its files are kept.",
                 "To remove a node permanently, with its files, use 'jpmxcfs node remove'.",
                 "Run it on another, mounted member. The removed node can only return with a new"
-                        + " invitation.",
+                        + " invitation. The command refuses if the quorum needs that node's vote.",
                 "It keeps its copy of the tree, including the keys in priv: erase it if the "
                         + "machine is not trusted."
             },
@@ -285,12 +284,7 @@ public final class ClusterCommand extends CommandGroup {
         MembershipFile file = new MembershipFile(LiveMount.served(mount).files());
         boolean hasFiles =
                 file.read().member(node).filter(one -> one.kind() == Kind.NODE).isPresent();
-        file.remove(node);
-        if (!Polling.await(GONE_WITHIN, () -> !LiveMount.at(mount).knowsMember(node))) {
-            throw new UserException(
-                    "%s was removed from corosync.conf, but is still a member after %d s; see 'jpmxcfs cluster status'"
-                            .formatted(node, GONE_WITHIN.toSeconds()));
-        }
+        new MemberRemoval(file, () -> LiveMount.at(mount).status().order()).remove(node);
         String rest =
                 hasFiles ? "; its files in nodes/" + node + " are kept until you delete them" : "";
         json.text().println(node + " is removed" + rest);

@@ -27,6 +27,8 @@ import org.jpmxcfs.fuse.cli.options.PlanOptions;
 import org.jpmxcfs.fuse.cli.options.RootOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cluster.membership.MemberRemoval;
+import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.separation.NodeRemoval;
 import org.jpmxcfs.fuse.cluster.separation.NodeSeparation;
 import org.jpmxcfs.fuse.cluster.separation.Obstacle;
@@ -35,6 +37,7 @@ import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.KeptFiles;
+import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Cluster;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
@@ -235,6 +238,13 @@ public final class NodeCommand extends CommandGroup {
         Obstacle.requireAccepted(removal.obstacles(), accepted.risks);
         KeptFiles replaced = new KeptFiles(options.root(), Instant.now());
         removal.run(replaced);
+        if (mount.status().order().mode() == OrderStatus.Mode.RAFT) {
+            Path point = mount.point();
+            new MemberRemoval(
+                            new MembershipFile(mount.files()),
+                            () -> LiveMount.at(point).status().order())
+                    .requireCommit(node);
+        }
         options.say(
                 "%s is removed; copies of its files are in %s, and 'jpmxcfs restore nodes/%1$s --at=%d' brings them back"
                         .formatted(

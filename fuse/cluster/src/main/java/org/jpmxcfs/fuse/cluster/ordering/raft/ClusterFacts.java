@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
@@ -30,6 +31,7 @@ import org.jpmxcfs.transport.raft.node.LinkStatus;
  * @param own this node's report about itself
  * @param configTrouble what an administrator can do for this node, as for its corosync.conf,
  *     address, clock or disk; otherwise empty
+ * @param warning a fault despite which this node takes part; normally empty
  * @param fencingRisk that HA may reboot nodes, and what to do about it; normally empty
  */
 record ClusterFacts(
@@ -41,10 +43,11 @@ record ClusterFacts(
         ClusterVerification verification,
         MemberReport own,
         String configTrouble,
+        String warning,
         String fencingRisk,
         int quorumLossesLastDay,
         int electionsLastDay) {
-    static final String REMOVED =
+    private static final String REMOVED =
             "this node was removed from the cluster; stop it and make it a standalone node with 'jpmxcfs cluster leave --to-local'";
 
     OrderStatus asStatus() {
@@ -117,14 +120,37 @@ record ClusterFacts(
         if (own.divergent()) {
             return configTrouble.isEmpty() ? Divergence.TROUBLE : configTrouble;
         }
-        int self = identity.link().nodeId();
-        if (config.isPresent() && config.get().member(self).isEmpty()) {
-            return REMOVED;
-        }
-        return Stream.of(status.trouble(), configTrouble, doubtTrouble())
+        return Stream.of(removalTrouble(), status.trouble(), configTrouble, doubtTrouble(), warning)
                 .filter(trouble -> !trouble.isEmpty())
                 .findFirst()
                 .orElse("");
+    }
+
+    /** That this node was removed, or that the removal of a voter waits; normally empty. */
+    String removalTrouble() {
+        if (config.isEmpty()) {
+            return "";
+        }
+        Predicate<Member> isListed = member -> config.get().member(member.id()).isPresent();
+        List<Member> voters = status.membersUntilRemoved().stream().filter(Member::voter).toList();
+        // The others may have closed the links before this node learned of the commit.
+        boolean isVoting =
+                voters.stream().anyMatch(voter -> voter.id() == status.self())
+                        && links.values().stream().noneMatch(LinkStatus::isRefused);
+        if (config.get().member(status.self()).isEmpty() && !isVoting) {
+            return REMOVED;
+        }
+        String unlisted = names(voters.stream().filter(isListed.negate()));
+        String awaited =
+                names(
+                        voters.stream()
+                                .filter(isListed)
+                                .filter(voter -> voter.id() != status.self())
+                                .filter(voter -> !reports.isOnline(voter.id())));
+        return unlisted == null || awaited == null
+                ? ""
+                : "corosync.conf no longer lists %s, but the quorum needs each running voter, so the removal waits for %s: keep %1$s running, and start or remove %2$s; to cancel the removal, restore corosync.conf (see 'jpmxcfs history corosync.conf')"
+                        .formatted(unlisted, awaited);
     }
 
     /** Why no leader can be elected after a power failure, or what was lost; normally empty. */
@@ -181,7 +207,7 @@ record ClusterFacts(
 
     /** The members in effect; before any are known, those of the configuration. */
     private List<Member> members() {
-        List<Member> present = status.members();
+        List<Member> present = status.membersUntilRemoved();
         return present.isEmpty() ? config.map(CorosyncConf::members).orElse(List.of()) : present;
     }
 

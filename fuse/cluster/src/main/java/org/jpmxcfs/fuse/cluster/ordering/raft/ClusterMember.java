@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.firewall.PortRules;
 import org.jpmxcfs.fuse.cluster.membership.AddressProposals;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
@@ -64,6 +65,10 @@ import org.slf4j.LoggerFactory;
 public final class ClusterMember extends ClusterOrdering {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMember.class);
     private static final long ADDRESS_MILLIS = 5_000; // normally there is quorum by then
+
+    /** A node that joins reads older versions of corosync.conf first, which do not name it yet. */
+    private static final long REMOVAL_MILLIS = 3_000;
+
     private static final int ENROLMENT_THREADS = 2;
     private static final int ENROLMENT_QUEUE = 16;
 
@@ -89,6 +94,7 @@ public final class ClusterMember extends ClusterOrdering {
     private volatile NettyLinks links; // null before begin() and after it failed
     private final SecondProcesses secondProcesses =
             new SecondProcesses(value -> links.publish(SecondProcesses.KEY, value));
+    private String loggedRemoval = ""; // for the watch thread
 
     /**
      * Creates a member that has not begun; journal and materializer remain the caller's.
@@ -115,7 +121,6 @@ public final class ClusterMember extends ClusterOrdering {
         int nodeId = identity.link().nodeId();
         this.config =
                 new MemberConfig(
-                        nodeId,
                         materializer::tree,
                         watch,
                         hostConfig.map(HostConfig::new),
@@ -186,6 +191,15 @@ public final class ClusterMember extends ClusterOrdering {
     private void follow(List<Member> members) {
         config.current().ifPresent(addresses::follow);
         sequencer.setWantedMembers(members);
+        watch.executeLater(this::warnOfRemoval, REMOVAL_MILLIS);
+    }
+
+    private void warnOfRemoval() {
+        String trouble = facts().removalTrouble();
+        if (!trouble.isEmpty() && !trouble.equals(loggedRemoval)) {
+            LOG.warn(trouble);
+        }
+        loggedRemoval = trouble;
     }
 
     private void warnOfAddress() {
@@ -350,20 +364,24 @@ public final class ClusterMember extends ClusterOrdering {
 
     @Override
     public OrderStatus status() {
+        return facts().asStatus();
+    }
+
+    private ClusterFacts facts() {
         ClusterStatus now = sequencer.status();
         return new ClusterFacts(
-                        identity,
-                        now,
-                        config.current(),
-                        linkStatus(),
-                        exchange.reports(),
-                        exchange.verification(),
-                        exchange.ownReport(System.currentTimeMillis()),
-                        trouble(),
-                        fencingRisk(now.members()),
-                        sequencer.quorumLossesLastDay(),
-                        sequencer.electionsLastDay())
-                .asStatus();
+                identity,
+                now,
+                config.current(),
+                linkStatus(),
+                exchange.reports(),
+                exchange.verification(),
+                exchange.ownReport(System.currentTimeMillis()),
+                trouble(),
+                sequencer.warning().orElse(""),
+                fencingRisk(now.members()),
+                sequencer.quorumLossesLastDay(),
+                sequencer.electionsLastDay());
     }
 
     private String fencingRisk(List<Member> members) {
@@ -414,11 +432,27 @@ public final class ClusterMember extends ClusterOrdering {
                                 new Configured(
                                         conf.clusterName(),
                                         conf.configVersion(),
-                                        config.members().stream()
+                                        shownMembers()
                                                 .filter(member -> member.kind() == Kind.NODE)
                                                 .map(this::shown)
                                                 .toList()))
                 .orElse(Configured.NONE);
+    }
+
+    /**
+     * The configured members, and the voters whose removal waits. HA would fence a node that is not
+     * shown, and so end the quorum.
+     */
+    private Stream<Member> shownMembers() {
+        List<Member> configured = config.members();
+        Stream<Member> waiting =
+                sequencer.status().committedMembers().stream()
+                        .filter(Member::voter)
+                        .filter(
+                                voter ->
+                                        configured.stream()
+                                                .noneMatch(other -> other.id() == voter.id()));
+        return Stream.concat(configured.stream(), waiting);
     }
 
     /** A configured member, with its present name until it has started with the next one. */
@@ -515,6 +549,9 @@ public final class ClusterMember extends ClusterOrdering {
             }
             if (!status.trouble().isEmpty() && (last == null || last.trouble().isEmpty())) {
                 LOG.error("this node is not participating in the cluster: {}", status.trouble());
+            }
+            if (last != null && !status.committedMembers().equals(last.committedMembers())) {
+                watch.executeLater(ClusterMember.this::warnOfRemoval, REMOVAL_MILLIS);
             }
             last = status;
             exchange.statusChanged(status);

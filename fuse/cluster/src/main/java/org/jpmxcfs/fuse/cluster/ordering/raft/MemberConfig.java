@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -24,11 +22,6 @@ import org.slf4j.LoggerFactory;
 final class MemberConfig extends ConfigFollower {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConfig.class);
 
-    /** A node that joins reads older versions first, which do not name it yet. */
-    private static final long REMOVED_SECONDS = 3;
-
-    private final int nodeId;
-    private final Executor later;
     private final Optional<HostConfig> copy;
     private final HostConfig followed;
     private final UnaryOperator<Member> named;
@@ -47,7 +40,6 @@ final class MemberConfig extends ConfigFollower {
      * @param configured receives the members, each with that name
      */
     MemberConfig(
-            int nodeId,
             Supplier<Tree> tree,
             Executor executor,
             Optional<HostConfig> copy,
@@ -55,8 +47,6 @@ final class MemberConfig extends ConfigFollower {
             UnaryOperator<Member> named,
             Consumer<List<Member>> configured) {
         super(tree, executor);
-        this.nodeId = nodeId;
-        this.later = CompletableFuture.delayedExecutor(REMOVED_SECONDS, TimeUnit.SECONDS, executor);
         this.copy = copy;
         this.followed = followed;
         this.named = named;
@@ -141,15 +131,6 @@ final class MemberConfig extends ConfigFollower {
         reportMembers();
         copy.ifPresent(file -> replace(file, next.toBytes()));
         replace(followed, next.toBytes());
-        if (next.member(nodeId).isEmpty()) {
-            later.execute(this::warnIfRemoved);
-        }
-    }
-
-    private void warnIfRemoved() {
-        if (current.member(nodeId).isEmpty()) {
-            LOG.warn(ClusterFacts.REMOVED);
-        }
     }
 
     /** The version that was followed when this node stopped; null if none is known. */

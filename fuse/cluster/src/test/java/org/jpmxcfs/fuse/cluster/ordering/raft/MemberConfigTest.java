@@ -48,7 +48,6 @@ class MemberConfigTest {
 
     private MemberConfig start() {
         return new MemberConfig(
-                1,
                 node::tree,
                 Runnable::run,
                 Optional.of(new HostConfig(hostFile)),
