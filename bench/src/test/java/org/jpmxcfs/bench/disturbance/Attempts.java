@@ -8,11 +8,20 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the calls of clients and counts those that fail. A client that waits makes no further calls,
- * while one that is refused tries again. So a wait counts as all the calls that were due in it.
+ * while one that is refused tries again. So a wait that exceeds its limit counts as all the calls
+ * that were due in it. A shorter wait is recorded apart, and fails nothing.
  */
 final class Attempts {
     /** Proxmox gives up a lock after this time. */
-    private static final long WAIT_MILLIS_MAX = 10_000;
+    static final long LOCK_MILLIS_MAX = 10_000;
+
+    /**
+     * Proxmox gives up no move. One waits 12.5 s for a lost target, and again after an election.
+     */
+    static final long MOVE_MILLIS_MAX = 25_000;
+
+    /** A shorter call is merely slow. */
+    private static final long WAIT_MILLIS_MIN = 5_000;
 
     interface Activity {
         void run() throws IOException;
@@ -26,10 +35,9 @@ final class Attempts {
     }
 
     /** The number of failed calls that one attempt stands for. */
-    static int countFailures(boolean isRefused, long tookMillis, long periodMillis) {
-        return isRefused || tookMillis >= WAIT_MILLIS_MAX
-                ? 1 + (int) (tookMillis / periodMillis)
-                : 0;
+    static int countFailures(
+            boolean isRefused, long tookMillis, long periodMillis, long limitMillis) {
+        return isRefused || tookMillis >= limitMillis ? 1 + (int) (tookMillis / periodMillis) : 0;
     }
 
     /**
@@ -40,6 +48,20 @@ final class Attempts {
      * @return whether it succeeded, however late
      */
     boolean run(DisturbedNode node, String name, long periodMillis, Activity activity) {
+        return run(node, name, periodMillis, LOCK_MILLIS_MAX, activity);
+    }
+
+    /** The same for a move, or for a call in the directories that a waiting move locks. */
+    boolean runOnGuests(DisturbedNode node, String name, long periodMillis, Activity activity) {
+        return run(node, name, periodMillis, MOVE_MILLIS_MAX, activity);
+    }
+
+    private boolean run(
+            DisturbedNode node,
+            String name,
+            long periodMillis,
+            long limitMillis,
+            Activity activity) {
         int interruptions = node.interruptions();
         if (!node.isUp()) {
             return false;
@@ -47,9 +69,15 @@ final class Attempts {
         long startNanos = System.nanoTime();
         Optional<String> refusal = refusalOf(activity);
         long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        int failures = countFailures(refusal.isPresent(), tookMillis, periodMillis);
-        if (failures > 0 && node.interruptions() == interruptions) {
-            seen.failed(node, name + ": " + refusal.orElse("waited 10 s or more"), failures);
+        int failures = countFailures(refusal.isPresent(), tookMillis, periodMillis, limitMillis);
+        if (node.interruptions() != interruptions) {
+            return refusal.isEmpty();
+        }
+        if (failures > 0) {
+            String late = "waited " + limitMillis / 1_000 + " s or more";
+            seen.failed(node, name + ": " + refusal.orElse(late), failures);
+        } else if (tookMillis >= WAIT_MILLIS_MIN) {
+            seen.waitedMillis.add(tookMillis);
         }
         return refusal.isEmpty();
     }

@@ -17,6 +17,24 @@ class AttemptsTest {
     })
     void shouldCountALongWaitLikeRefusalsForTheSameTime(
             String what, boolean isRefused, long tookMillis, int failures) {
-        assertEquals(failures, Attempts.countFailures(isRefused, tookMillis, 500), what);
+        assertEquals(
+                failures,
+                Attempts.countFailures(isRefused, tookMillis, 500, Attempts.LOCK_MILLIS_MAX),
+                what);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "the wait for a lost target, false, 12500, 0",
+        "that wait with an election, false, 20000, 0",
+        "a longer wait than is promised, false, 29000, 59",
+        "a refusal after the wait, true, 12500, 26"
+    })
+    void shouldNotCountThePromisedWaitOfAMove(
+            String what, boolean isRefused, long tookMillis, int failures) {
+        assertEquals(
+                failures,
+                Attempts.countFailures(isRefused, tookMillis, 500, Attempts.MOVE_MILLIS_MAX),
+                what);
     }
 }

@@ -14,6 +14,8 @@ import org.jpmxcfs.bench.ha.HaRecording;
  *
  * @param lost acknowledged changes that a node lacks in the end, or that a later one ignored
  * @param failures the number of failed calls, by node, activity and error; see {@link Attempts}
+ * @param waits the number of calls that succeeded after a long wait within their limit
+ * @param secondsOfLongestWait the longest of those waits
  * @param staleReads how often the target of a move claimed quorum and lacked the guest
  * @param secondsWithoutSave the longest time in which no node saved
  * @param secondsUnableToSave the sum over all nodes of the times in which one could not save
@@ -26,6 +28,8 @@ record ClientReport(
         int acknowledged,
         int lost,
         Map<String, Integer> failures,
+        int waits,
+        double secondsOfLongestWait,
         int staleReads,
         int quorumLosses,
         double secondsWithoutSave,
@@ -35,10 +39,11 @@ record ClientReport(
         int resetHealthyNodes,
         boolean hasRecovered) {
     static final String HEADING =
-            "acknowledged | lost | failed calls | stale reads | quorum losses | without a save |"
-                    + " unable to save | without a renewal | watchdogs expired";
+            "acknowledged | lost | failed calls | waits | stale reads | quorum losses |"
+                    + " without a save | unable to save | without a renewal | watchdogs expired";
 
-    static final ClientReport NONE = new ClientReport(0, 0, Map.of(), 0, 0, 0, 0, 0, 0, 0, true);
+    static final ClientReport NONE =
+            new ClientReport(0, 0, Map.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, true);
 
     /**
      * A save counts as late after a second, and that can differ on each node and in each outage.
@@ -65,6 +70,8 @@ record ClientReport(
                                         Map.Entry::getValue,
                                         Integer::sum,
                                         TreeMap::new)),
+                waits + other.waits,
+                Math.max(secondsOfLongestWait, other.secondsOfLongestWait),
                 staleReads + other.staleReads,
                 quorumLosses + other.quorumLosses,
                 Math.max(secondsWithoutSave, other.secondsWithoutSave),
@@ -115,10 +122,12 @@ record ClientReport(
     String cells() {
         return String.format(
                 Locale.ROOT,
-                "%d | %d | %d | %d | %d | %.1f s | %.1f s | %.1f s | %d%s",
+                "%d | %d | %d | %d, up to %.1f s | %d | %d | %.1f s | %.1f s | %.1f s | %d%s",
                 acknowledged,
                 lost,
                 failedCalls(),
+                waits,
+                secondsOfLongestWait,
                 staleReads,
                 quorumLosses,
                 secondsWithoutSave,

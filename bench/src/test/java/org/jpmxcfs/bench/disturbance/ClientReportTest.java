@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 /** When a seed counts as worse than with pmxcfs. */
 class ClientReportTest {
     private static final ClientReport BAD =
-            new ClientReport(10, 1, Map.of("node1 save: refused", 2), 1, 1, 5, 9, 61, 1, 1, false);
+            new ClientReport(
+                    10, 1, Map.of("node1 save: refused", 2), 3, 12, 1, 1, 5, 9, 61, 1, 1, false);
 
     @Test
     void shouldNameEachWayInWhichThePeerDidBetter() {
@@ -43,15 +44,35 @@ class ClientReportTest {
         assertEquals(List.of(), waited(9, 20).shortfallsBeside(waited(8, 12)));
     }
 
+    @Test
+    void shouldFailNoSeedForWaitsWithinTheirLimit() {
+        ClientReport patient =
+                new ClientReport(10, 0, Map.of(), 4, 12.5, 0, 0, 0, 0, 0, 0, 0, true);
+
+        assertEquals(List.of(), patient.shortfallsBeside(ClientReport.NONE));
+    }
+
     private static ClientReport waited(double secondsUnableToSave, double secondsWithoutRenewal) {
         return new ClientReport(
-                10, 0, Map.of(), 0, 0, 0, secondsUnableToSave, secondsWithoutRenewal, 0, 0, true);
+                10,
+                0,
+                Map.of(),
+                0,
+                0,
+                0,
+                0,
+                0,
+                secondsUnableToSave,
+                secondsWithoutRenewal,
+                0,
+                0,
+                true);
     }
 
     @Test
     void shouldSumCountsAndTakeTheLongerTimes() {
         assertEquals(
-                "20 | 2 | 4 | 2 | 2 | 5.0 s | 18.0 s | 61.0 s | 2; no recovery",
+                "20 | 2 | 4 | 6, up to 12.0 s | 2 | 2 | 5.0 s | 18.0 s | 61.0 s | 2; no recovery",
                 BAD.plus(BAD).cells());
     }
 }

@@ -115,7 +115,8 @@ final class HaServices {
         if (completedRounds % RECOVERY_EVERY.dividedBy(HaRecording.ROUND) != 0) {
             return replay(node, "manager", quietRound, watchdog, moves);
         }
-        return attempts.run(node, "manager", RETRY_MILLIS, () -> moves.addAll(planRecovery(node)))
+        return attempts.runOnGuests(
+                        node, "manager", RETRY_MILLIS, () -> moves.addAll(planRecovery(node)))
                 && replay(node, "manager", recoveryRound, watchdog, moves);
     }
 
@@ -159,7 +160,12 @@ final class HaServices {
             Gaps watchdog,
             Queue<Move> moves) {
         for (RecordedCall call : round) {
-            if (!attempts.run(node, service, RETRY_MILLIS, () -> make(node, call, moves))) {
+            Attempts.Activity activity = () -> make(node, call, moves);
+            boolean hasSucceeded =
+                    call.action() instanceof RecordedCall.Move
+                            ? attempts.runOnGuests(node, service, RETRY_MILLIS, activity)
+                            : attempts.run(node, service, RETRY_MILLIS, activity);
+            if (!hasSucceeded) {
                 return false;
             }
             if (call.action() instanceof RecordedCall.Renew) {

@@ -24,6 +24,9 @@ final class Observations {
     /** The acknowledged values of the counter; each may occur once. */
     final Queue<Integer> counterValues = new ConcurrentLinkedQueue<>();
 
+    /** The duration of each call that succeeded after a wait within its limit. */
+    final Queue<Long> waitedMillis = new ConcurrentLinkedQueue<>();
+
     final GuestMoves moves;
     final AtomicInteger staleReads = new AtomicInteger();
     final AtomicInteger quorumLosses = new AtomicInteger();
@@ -79,6 +82,8 @@ final class Observations {
                 savedFiles.size() + counterValues.size() + moves.countAcknowledged(),
                 lost,
                 new TreeMap<>(failures),
+                waitedMillis.size(),
+                waitedMillis.stream().mapToLong(Long::longValue).max().orElse(0) / 1e3,
                 staleReads.get(),
                 quorumLosses.get(),
                 anySave.longestSeconds(),

@@ -132,13 +132,13 @@ final class ProxmoxClients {
         DisturbedNode target = cluster.after(source, 1);
         List<String> claimed = new ArrayList<>(); // one at most
         boolean hasSucceeded =
-                attempts.run(
+                attempts.runOnGuests(
                         source, "move", MOVE_MILLIS, () -> claimAndMove(source, target, claimed));
         for (String guest : claimed) {
             if (hasSucceeded) {
                 Thread.sleep(REMOTE_COMMAND_MILLIS);
                 String path = guestsOf(target) + "/" + guest;
-                attempts.run(target, "read", MOVE_MILLIS, () -> lookForGuest(target, path));
+                attempts.runOnGuests(target, "read", MOVE_MILLIS, () -> lookForGuest(target, path));
             }
             migrating.remove(guest);
         }
