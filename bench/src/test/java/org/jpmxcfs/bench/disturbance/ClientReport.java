@@ -22,6 +22,7 @@ import org.jpmxcfs.bench.ha.HaRecording;
  * @param secondsWithoutRenewal the longest time in which an HA service did not update its watchdog
  * @param expiredWatchdogs the number of nodes that would have been reset
  * @param resetHealthyNodes those of them that belong to a majority which nothing disturbed
+ * @param brokenRules what the {@link Operator} found
  * @param hasRecovered whether all nodes saved again after the last disturbance
  */
 record ClientReport(
@@ -37,13 +38,14 @@ record ClientReport(
         double secondsWithoutRenewal,
         int expiredWatchdogs,
         int resetHealthyNodes,
+        List<String> brokenRules,
         boolean hasRecovered) {
     static final String HEADING =
             "acknowledged | lost | failed calls | waits | stale reads | quorum losses |"
                     + " without a save | unable to save | without a renewal | watchdogs expired";
 
     static final ClientReport NONE =
-            new ClientReport(0, 0, Map.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, true);
+            new ClientReport(0, 0, Map.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), true);
 
     /**
      * A save counts as late after a second, and that can differ on each node and in each outage.
@@ -79,12 +81,13 @@ record ClientReport(
                 Math.max(secondsWithoutRenewal, other.secondsWithoutRenewal),
                 expiredWatchdogs + other.expiredWatchdogs,
                 resetHealthyNodes + other.resetHealthyNodes,
+                Stream.concat(brokenRules.stream(), other.brokenRules.stream()).toList(),
                 hasRecovered && other.hasRecovered);
     }
 
     /** The guarantees that were broken, whatever pmxcfs does. */
     List<String> violations() {
-        List<String> found = new ArrayList<>();
+        List<String> found = new ArrayList<>(brokenRules);
         if (lost > 0) {
             found.add("acknowledged changes were lost");
         }

@@ -10,7 +10,20 @@ import org.junit.jupiter.api.Test;
 class ClientReportTest {
     private static final ClientReport BAD =
             new ClientReport(
-                    10, 1, Map.of("node1 save: refused", 2), 3, 12, 1, 1, 5, 9, 61, 1, 1, false);
+                    10,
+                    1,
+                    Map.of("node1 save: refused", 2),
+                    3,
+                    12,
+                    1,
+                    1,
+                    5,
+                    9,
+                    61,
+                    1,
+                    1,
+                    List.of(),
+                    false);
 
     @Test
     void shouldNameEachWayInWhichThePeerDidBetter() {
@@ -47,9 +60,19 @@ class ClientReportTest {
     @Test
     void shouldFailNoSeedForWaitsWithinTheirLimit() {
         ClientReport patient =
-                new ClientReport(10, 0, Map.of(), 4, 12.5, 0, 0, 0, 0, 0, 0, 0, true);
+                new ClientReport(10, 0, Map.of(), 4, 12.5, 0, 0, 0, 0, 0, 0, 0, List.of(), true);
 
         assertEquals(List.of(), patient.shortfallsBeside(ClientReport.NONE));
+    }
+
+    @Test
+    void shouldFailASeedInWhichTheOperatorFoundABrokenRule() {
+        List<String> rules = List.of("a removal left no majority that runs");
+
+        assertEquals(
+                rules,
+                new ClientReport(10, 0, Map.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, rules, true)
+                        .violations());
     }
 
     private static ClientReport waited(double secondsUnableToSave, double secondsWithoutRenewal) {
@@ -66,6 +89,7 @@ class ClientReportTest {
                 secondsWithoutRenewal,
                 0,
                 0,
+                List.of(),
                 true);
     }
 

@@ -1,6 +1,9 @@
 package org.jpmxcfs.bench.disturbance;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -15,7 +18,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.corosync.PeerDaemon;
+import org.jpmxcfs.fuse.testing.Checkout;
 import org.jpmxcfs.log.util.DaemonThreads;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -32,6 +37,7 @@ import picocli.CommandLine.Option;
                     + " guests, read, and replay the rounds of Proxmox's HA.",
             "Each fourth seed has five nodes and loses two of them, for about 90 s.",
             "JPMXCFS_PEER names the program of pmxcfs, whose nodes get the same sequences.",
+            "With --operator, a seed is three changes of the members or accidents, without pmxcfs.",
             "The exit status is 1 if a guarantee was broken, or if pmxcfs did better."
         },
         mixinStandardHelpOptions = true,
@@ -39,7 +45,8 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  JPMXCFS_PEER=/usr/bin/pmxcfs bench/run disturbances --seeds=100",
-            "  bench/run disturbances --seed=17 --only=3,4 --json"
+            "  bench/run disturbances --seed=17 --only=3,4 --json",
+            "  bench/run disturbances --operator --seeds=20"
         })
 public final class DisturbanceBenchmark implements Callable<Integer> {
     /** The programs that are compared. */
@@ -59,7 +66,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         }
     }
 
-    /** {@code shortest} is the sequence itself unless it was shrunk. */
+    /** {@code shortest} is the sequence itself unless it was shrunk; empty for an operator. */
     record SeedResult(
             long seed,
             Map<Program, ClientReport> reports,
@@ -68,8 +75,6 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
 
     private final ExecutorService threads =
             Executors.newCachedThreadPool(DaemonThreads.factory("disturbances"));
-    private final List<Program> programs =
-            PeerDaemon.isNamed() ? List.of(Program.values()) : List.of(Program.JPMXCFS);
     private final Map<Program, DisturbedCluster> clusters = new ConcurrentHashMap<>();
 
     @Option(names = "--seed", description = "The first seed (default: ${DEFAULT-VALUE}).")
@@ -85,8 +90,11 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
             names = "--only",
             split = ",",
             paramLabel = "N",
-            description = "Only these disturbances of one seed.")
+            description = "Only these disturbances or steps of one seed.")
     private List<Integer> only = new ArrayList<>();
+
+    @Option(names = "--operator", description = "Run an operator in place of the disturbances.")
+    private boolean hasOperator;
 
     @Option(names = "--no-shrink", description = "Do not search for the shortest sequence.")
     private boolean skipsShrinking;
@@ -105,14 +113,14 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         print("| seed | program | " + ClientReport.HEADING + " |");
         try {
             for (long seed : seeds()) {
-                results.add(runSeed(seed));
+                results.add(hasOperator ? runOperator(seed) : runSeed(seed));
             }
         } finally {
             for (DisturbedCluster cluster : clusters.values()) {
                 cluster.close();
             }
         }
-        for (Program program : programs) {
+        for (Program program : programs()) {
             ClientReport total =
                     results.stream()
                             .map(result -> result.reports().get(program))
@@ -125,11 +133,21 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         return results.stream().allMatch(result -> result.shortfalls().isEmpty()) ? 0 : 1;
     }
 
+    private List<Program> programs() {
+        return PeerDaemon.isNamed() && !hasOperator
+                ? List.of(Program.values())
+                : List.of(Program.JPMXCFS);
+    }
+
     /** Sorted by their number of nodes, so that each cluster is started once. */
     private List<Long> seeds() {
         return LongStream.range(firstSeed, firstSeed + (only.isEmpty() ? seedCount : 1))
                 .boxed()
-                .sorted(Comparator.comparingInt(DisturbanceSequence::nodeCountOf))
+                .sorted(
+                        Comparator.comparingInt(
+                                hasOperator
+                                        ? OperatorStep::nodeCountOf
+                                        : DisturbanceSequence::nodeCountOf))
                 .toList();
     }
 
@@ -156,6 +174,35 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         return new SeedResult(seed, reports, shortfalls, sequence.disturbances());
     }
 
+    private SeedResult runOperator(long seed) throws Exception {
+        List<OperatorStep> steps =
+                OperatorStep.of(seed).stream()
+                        .filter(step -> only.isEmpty() || only.contains(step.index()))
+                        .toList();
+        DisturbedCluster cluster = clusterOf(Program.JPMXCFS, OperatorStep.nodeCountOf(seed));
+        ClientReport report = new DisturbedRun(cluster, threads).operate(steps);
+        print("| " + seed + " | " + Program.JPMXCFS + " | " + report.cells() + " |");
+        if (!report.violations().isEmpty()) {
+            print("seed " + seed + ": " + String.join("; ", report.violations()));
+            steps.forEach(step -> print("  " + step.describe()));
+            print("  the logs of the daemons are in " + keepLogs(cluster, seed));
+            clusters.remove(Program.JPMXCFS).close();
+        }
+        return new SeedResult(
+                seed, Map.of(Program.JPMXCFS, report), report.violations(), List.of());
+    }
+
+    private static Path keepLogs(DisturbedCluster cluster, long seed) throws IOException {
+        Path directory =
+                Files.createDirectories(
+                        Checkout.FUSE.resolveSibling("bench/target/operator/" + seed));
+        for (Member member : cluster.raft().members()) {
+            Files.writeString(
+                    directory.resolve(member.name() + ".log"), member.daemon().foregroundErr());
+        }
+        return directory;
+    }
+
     private boolean showsAny(DisturbanceSequence sequence, List<String> shortfalls)
             throws Exception {
         System.err.println("disturbances: shrinking; trying " + join(sequence.indexes()));
@@ -170,30 +217,38 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     }
 
     private Map<Program, ClientReport> runOnAll(DisturbanceSequence sequence) throws Exception {
-        int nodeCount = sequence.nodeCount();
-        for (Program program : programs) {
-            if (clusters.containsKey(program)
-                    && clusters.get(program).nodes().size() != nodeCount) {
-                clusters.remove(program).close();
-            }
-            if (!clusters.containsKey(program)) {
-                System.err.println("disturbances: starting " + nodeCount + " nodes of " + program);
-                clusters.put(program, program.startCluster(nodeCount));
-            }
+        for (Program program : programs()) {
+            clusterOf(program, sequence.nodeCount());
         }
         Map<Program, Future<ClientReport>> running = new EnumMap<>(Program.class);
-        for (Program program : programs) {
+        for (Program program : programs()) {
             DisturbedRun run = new DisturbedRun(clusters.get(program), threads);
             running.put(program, threads.submit(() -> run.apply(sequence)));
         }
         Map<Program, ClientReport> reports = new EnumMap<>(Program.class);
-        for (Program program : programs) {
+        for (Program program : programs()) {
             reports.put(program, running.get(program).get());
             if (!reports.get(program).hasRecovered()) {
                 clusters.remove(program).close();
             }
         }
         return reports;
+    }
+
+    /** Starts the cluster, unless one of this size runs. */
+    private DisturbedCluster clusterOf(Program program, int nodeCount) throws Exception {
+        if (clusters.containsKey(program) && clusters.get(program).nodes().size() != nodeCount) {
+            clusters.remove(program).close();
+        }
+        if (!clusters.containsKey(program)) {
+            System.err.println("disturbances: starting " + nodeCount + " nodes of " + program);
+            clusters.put(
+                    program,
+                    hasOperator
+                            ? DisturbedCluster.forOperator(nodeCount)
+                            : program.startCluster(nodeCount));
+        }
+        return clusters.get(program);
     }
 
     private void print(String line) {

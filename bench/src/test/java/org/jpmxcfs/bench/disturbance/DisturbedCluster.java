@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Member;
@@ -20,13 +21,17 @@ final class DisturbedCluster implements AutoCloseable {
     static final int JUMBO_MTU = 9000;
 
     private static final long DISK_BYTES = 1L << 30;
+    private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=0";
 
     private final Closeable fixture;
+    private final Optional<Cluster> raft;
     private final List<DisturbedNode> nodes;
     private final SlowDisks disks;
 
-    private DisturbedCluster(Closeable fixture, List<DisturbedNode> stopped) throws IOException {
+    private DisturbedCluster(Closeable fixture, Optional<Cluster> raft, List<DisturbedNode> stopped)
+            throws IOException {
         this.fixture = fixture;
+        this.raft = raft;
         nodes = List.copyOf(stopped);
         disks = new SlowDisks(nodes.stream().map(DisturbedNode::disk).toList());
         for (DisturbedNode node : nodes) {
@@ -36,17 +41,22 @@ final class DisturbedCluster implements AutoCloseable {
     }
 
     static DisturbedCluster ofRaft(int nodeCount) throws Exception {
-        Cluster raft =
-                Cluster.of(
-                        DisturbedCluster.class,
-                        nodeCount,
-                        "-XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=0");
+        return of(Cluster.of(DisturbedCluster.class, nodeCount, JAVA_OPTIONS));
+    }
+
+    static DisturbedCluster forOperator(int nodeCount) throws Exception {
+        String javaOptions = JAVA_OPTIONS + " " + Operator.javaOptions();
+        return of(
+                Cluster.of(DisturbedCluster.class, nodeCount, javaOptions, Operator.MOUNT_OPTION));
+    }
+
+    private static DisturbedCluster of(Cluster raft) throws Exception {
         List<DisturbedNode> nodes = new ArrayList<>();
         for (Member member : raft.members()) {
             member.stop();
             nodes.add(new RaftMember(member));
         }
-        return new DisturbedCluster(raft::close, nodes);
+        return new DisturbedCluster(raft::close, Optional.of(raft), nodes);
     }
 
     static DisturbedCluster ofPmxcfs(int nodeCount) throws IOException {
@@ -66,7 +76,7 @@ final class DisturbedCluster implements AutoCloseable {
             peers.nodes().get(id - 1).stop();
             nodes.add(new PmxcfsMember(peers, id));
         }
-        return new DisturbedCluster(peers::close, nodes);
+        return new DisturbedCluster(peers::close, Optional.empty(), nodes);
     }
 
     private static boolean isRealTime(ProcessHandle process) {
@@ -82,6 +92,11 @@ final class DisturbedCluster implements AutoCloseable {
     /** The node so many places further on, where the first follows the last. */
     DisturbedNode after(DisturbedNode node, int places) {
         return nodes.get((node.number() - 1 + places) % nodes.size());
+    }
+
+    /** The members behind {@link #nodes}; not for pmxcfs. */
+    Cluster raft() {
+        return raft.orElseThrow();
     }
 
     SlowDisks disks() {

@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.testing.Until;
 
@@ -22,6 +24,12 @@ final class DisturbedRun {
     private static final long RECOVERY_NANOS_MAX = TimeUnit.SECONDS.toNanos(75);
 
     private static final long POLL_MILLIS = 100;
+
+    /** What happens to the cluster while its clients work. */
+    private interface Course {
+        /** False if the cluster is left broken. */
+        boolean run(Observations seen) throws InterruptedException, ExecutionException;
+    }
 
     private final DisturbedCluster cluster;
     private final ExecutorService threads;
@@ -34,6 +42,39 @@ final class DisturbedRun {
     /** A cluster that has not recovered may have blocked clients, and must be closed. */
     ClientReport apply(DisturbanceSequence sequence)
             throws IOException, InterruptedException, ExecutionException {
+        return run(
+                seen -> {
+                    await(submit(sequence.tasksFor(cluster)));
+                    return true;
+                },
+                sequence.healthyMajority());
+    }
+
+    /** The same for an operator. No watchdog may expire, since a node counts from its boot. */
+    ClientReport operate(List<OperatorStep> steps)
+            throws IOException, InterruptedException, ExecutionException {
+        return run(
+                seen -> steps.stream().allMatch(step -> carryOut(step, seen)),
+                cluster.nodes().stream().map(DisturbedNode::number).collect(Collectors.toSet()));
+    }
+
+    private boolean carryOut(OperatorStep step, Observations seen) {
+        try {
+            new Operator(cluster, seen, threads, step).run();
+            return true;
+        } catch (Exception | AssertionError stuck) {
+            Throwable reason = stuck instanceof ExecutionException ? stuck.getCause() : stuck;
+            seen.broke(
+                    "step "
+                            + step.index()
+                            + ": "
+                            + (reason instanceof AssertionError ? reason.getMessage() : reason));
+            return false;
+        }
+    }
+
+    private ClientReport run(Course course, Set<Integer> healthyNodes)
+            throws IOException, InterruptedException, ExecutionException {
         prepareTree();
         Observations seen =
                 new Observations(
@@ -45,17 +86,16 @@ final class DisturbedRun {
         List<Future<Void>> running = submit(clients);
         boolean hasRecovered;
         try {
-            await(submit(sequence.tasksFor(cluster)));
-            hasRecovered = awaitRecovery(seen);
+            hasRecovered = course.run(seen) && awaitRecovery(seen);
         } finally {
             attempts.stop();
         }
         seen.stopClocks();
         if (!hasRecovered) {
-            return seen.report(0, sequence.healthyMajority(), false);
+            return seen.report(0, healthyNodes, false);
         }
         await(running);
-        return seen.report(countLost(seen), sequence.healthyMajority(), true);
+        return seen.report(countLost(seen), healthyNodes, true);
     }
 
     private void prepareTree() throws IOException {
@@ -81,13 +121,15 @@ final class DisturbedRun {
     /** A node whose own change is acknowledged has applied all changes before it. */
     private void synchronizeNodes() {
         for (DisturbedNode node : cluster.nodes()) {
-            Until.holds("node" + node.number() + " takes a change", () -> takesChange(node));
+            Until.holds(
+                    "node" + node.number() + " takes a change",
+                    () -> takesChange(node.path("barrier")));
         }
     }
 
-    private static boolean takesChange(DisturbedNode node) {
+    static boolean takesChange(Path file) {
         try {
-            Files.writeString(node.path("barrier"), "node" + node.number());
+            Files.writeString(file, "x");
             return true;
         } catch (IOException notYet) {
             return false;

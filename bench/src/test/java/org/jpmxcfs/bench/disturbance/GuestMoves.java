@@ -1,5 +1,6 @@
 package org.jpmxcfs.bench.disturbance;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Set;
  */
 final class GuestMoves {
     private final Map<String, Set<Integer>> possibleHolders = new HashMap<>();
+    private final Set<Integer> emptiedNodes = new HashSet<>();
     private int acknowledged;
     private int reverted;
 
@@ -36,6 +38,11 @@ final class GuestMoves {
         }
     }
 
+    /** The guests of this node were deleted on purpose, so one that may be there may be missing. */
+    synchronized void emptied(int node) {
+        emptiedNodes.add(node);
+    }
+
     synchronized int countAcknowledged() {
         return acknowledged;
     }
@@ -50,7 +57,11 @@ final class GuestMoves {
         int misplaced = 0;
         for (Map.Entry<String, Set<Integer>> possible : possibleHolders.entrySet()) {
             List<Integer> nodes = holders.getOrDefault(possible.getKey(), List.of());
-            misplaced += nodes.size() == 1 && possible.getValue().containsAll(nodes) ? 0 : 1;
+            boolean isRight =
+                    nodes.isEmpty()
+                            ? !Collections.disjoint(possible.getValue(), emptiedNodes)
+                            : nodes.size() == 1 && possible.getValue().containsAll(nodes);
+            misplaced += isRight ? 0 : 1;
         }
         return misplaced;
     }

@@ -49,6 +49,16 @@ class GuestMovesTest {
         assertEquals(1, moves.countMisplaced(on(3)));
     }
 
+    @Test
+    void shouldExcuseAMissingGuestOnlyIfItsNodeWasEmptied() {
+        moves.acknowledged(GUEST, 1, 2);
+
+        moves.emptied(1);
+        assertEquals(1, moves.countMisplaced(Map.of()));
+        moves.emptied(2);
+        assertEquals(0, moves.countMisplaced(Map.of()));
+    }
+
     private static Map<String, List<Integer>> on(Integer... nodes) {
         return Map.of(GUEST, List.of(nodes));
     }

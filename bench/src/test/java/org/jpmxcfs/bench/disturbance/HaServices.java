@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class HaServices {
      */
     static void setUp(DisturbedCluster cluster) throws IOException {
         for (DisturbedNode node : cluster.nodes()) {
-            Files.createDirectory(node.path(AGENT_LOCK_PREFIX + "node" + node.number() + "_lock"));
+            retakeLocks(node);
             for (int i = 0; i < GUESTS_OF_A_NODE; i++) {
                 String guest = GUEST_PREFIX + (node.number() * 100 + i) + ".conf";
                 Files.createFile(node.path(ProxmoxClients.guestsOf(node)).resolve(guest));
@@ -74,7 +75,19 @@ final class HaServices {
         }
         DisturbedNode manager = cluster.nodes().get(MANAGER_NODE - 1);
         Files.createDirectories(manager.path("ha"));
-        Files.createDirectory(manager.path("priv/lock/ha_manager_lock"));
+    }
+
+    /** A node that has joined again has a new id, and would wait until its old locks expire. */
+    static void retakeLocks(DisturbedNode node) throws IOException {
+        retake(node.path(AGENT_LOCK_PREFIX + "node" + node.number() + "_lock"));
+        if (node.number() == MANAGER_NODE) {
+            retake(node.path("priv/lock/ha_manager_lock"));
+        }
+    }
+
+    private static void retake(Path lock) throws IOException {
+        Files.deleteIfExists(lock);
+        Files.createDirectory(lock);
     }
 
     /** One task for each service; they return after {@link Attempts#stop}. */

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ final class Observations {
     final AtomicInteger quorumLosses = new AtomicInteger();
 
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+    private final Set<String> brokenRules = new ConcurrentSkipListSet<>();
     private final Gaps anySave;
     private final List<Gaps> saves;
     private final List<Watchdog> watchdogs = new CopyOnWriteArrayList<>();
@@ -58,6 +60,16 @@ final class Observations {
 
     void failed(DisturbedNode node, String what, int calls) {
         failures.merge("node" + node.number() + " " + what, calls, Integer::sum);
+    }
+
+    /** The operator has deleted the files of a node that is off. */
+    void deleted(DisturbedNode node) {
+        savedFiles.keySet().removeIf(path -> path.startsWith(ProxmoxClients.savesOf(node) + "/"));
+        moves.emptied(node.number());
+    }
+
+    void broke(String rule) {
+        brokenRules.add(rule);
     }
 
     /** Whether each node has saved a file and updated its watchdogs after this moment. */
@@ -94,6 +106,7 @@ final class Observations {
                         .orElse(0),
                 resetNodes.size(),
                 (int) resetNodes.stream().filter(healthyNodes::contains).count(),
+                List.copyOf(brokenRules),
                 hasRecovered);
     }
 

@@ -54,6 +54,12 @@ final class ProxmoxClients {
         return "nodes/node" + node.number() + "/qemu-server";
     }
 
+    /** Creates the directories of the clients of {@code owner}, on the mount of {@code writer}. */
+    static void makeDirectories(DisturbedNode writer, DisturbedNode owner) throws IOException {
+        Files.createDirectories(writer.path(savesOf(owner)));
+        Files.createDirectories(writer.path(guestsOf(owner)));
+    }
+
     /** The name of the file of the migrating guest that starts on this node. */
     static String guestOf(DisturbedNode home) {
         return "10" + home.number() + ".conf";

@@ -136,7 +136,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** A host in the network that is not one of the cluster's. */
-    Lan.Host spareHost() {
+    public Lan.Host spareHost() {
         return lan.host(members.size() + 1);
     }
 

@@ -122,7 +122,7 @@ public final class Member implements AutoCloseable {
     }
 
     /** Whether a comparison on demand finds so many members online that have the same state. */
-    boolean findsAlike(int count) throws IOException {
+    public boolean findsAlike(int count) throws IOException {
         CommandRun compared = clusterStatus("--verify", "--json");
         if (compared.status() != 0) {
             return false; // there may be no leader at this moment
