@@ -123,7 +123,7 @@ public record StartFacts(
             return nodes().stream().anyMatch(n -> n.id() == id && n.name().equals(name));
         }
 
-        boolean isNewerThan(Conf other) {
+        public boolean isNewerThan(Conf other) {
             return parsed.isPresent()
                     && other.parsed().isPresent()
                     && parsed.get().version() > other.parsed.get().version();

@@ -32,6 +32,7 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
@@ -184,7 +185,9 @@ final class NodeEngine extends NodePart
                 .start();
         if (mode == Mode.MEMBER) {
             renewAuthority();
-            started(AdoptionTask.of(config.data(), nodeName(), patientFiles())).start();
+            int pid = (int) ProcessHandle.current().pid();
+            Author by = new Author(0, Author.NO_LOGIN, pid, Programs.ADOPTION);
+            started(AdoptionTask.of(config.data(), nodeName(), patientFiles().by(by))).start();
         }
         if (member.filter(stored -> stored.identity().kind() != Kind.NODE).isPresent()) {
             return; // Proxmox must not see it, and it is removed before the engine changes
@@ -349,6 +352,12 @@ final class NodeEngine extends NodePart
     @Override
     public void useConfig(byte[] corosyncConf) throws IOException {
         ordering.useConfig(corosyncConf);
+    }
+
+    @Override
+    public boolean usesOtherConfig() {
+        Conf host = config.machine().access().corosyncConf().map(Conf::ofHost).orElse(Conf.NONE);
+        return mode == Mode.COROSYNC && host.isNewerThan(Conf.in(storage.tree()));
     }
 
     @Override

@@ -30,8 +30,14 @@ record Rollback(SharedFiles files) {
         }
     }
 
+    /** Reads what a file is to contain; it is called with the file's lock held. */
+    @FunctionalInterface
+    interface Wanted {
+        byte[] content() throws IOException;
+    }
+
     /** Gives a file its saved content, whatever has taken its place or that of its directory. */
-    void restore(String path, byte[] saved) throws IOException {
+    void restore(String path, Wanted saved) throws IOException {
         for (int end = path.indexOf('/'); end > 0; end = path.indexOf('/', end + 1)) {
             deleteFile(path.substring(0, end));
         }
@@ -41,7 +47,7 @@ record Rollback(SharedFiles files) {
             }
         }
         files.makeDirectoriesAbove(path);
-        ClusterLock.holdFor(files, List.of(path), locked -> write(locked, path, saved));
+        ClusterLock.holdFor(files, List.of(path), locked -> write(locked, path, saved.content()));
     }
 
     /** Returns whether the file had to be written. */

@@ -63,6 +63,9 @@ public final class TrialWatch implements TreeListener, AutoCloseable {
         /** Makes this node use a {@code corosync.conf} in the place of the tree's. */
         void useConfig(byte[] corosyncConf) throws IOException;
 
+        /** Whether Corosync on this node has a newer {@code corosync.conf} than the tree. */
+        boolean usesOtherConfig();
+
         void warn(String line);
     }
 
@@ -242,7 +245,10 @@ public final class TrialWatch implements TreeListener, AutoCloseable {
         now.withoutQuorumNanos = null;
         Author by =
                 new Author(ROOT, now.trial.person(), (int) ProcessHandle.current().pid(), PROGRAM);
-        Optional<Trial> undone = new Trials(files.by(by), history, clock).undoOnly(now.trial);
+        // Corosync has gone back to the saved members if the new ones had no quorum.
+        Optional<Trial> undone =
+                new Trials(files.by(by), history, clock, cluster.usesOtherConfig())
+                        .undoOnly(now.trial);
         if (undone.isPresent()) {
             String line = undone.get().outcomeText();
             LOG.info(line);

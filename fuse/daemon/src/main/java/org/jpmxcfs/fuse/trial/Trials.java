@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
@@ -50,6 +51,7 @@ public final class Trials {
     private final TrialFiles records;
     private final History history;
     private final InstantSource clock;
+    private final boolean restoresMembers;
 
     /** Opens the history of this node, which names the authors of changes. */
     @FunctionalInterface
@@ -58,6 +60,12 @@ public final class Trials {
     }
 
     public Trials(SharedFiles files, History history, InstantSource clock) {
+        this(files, history, clock, false);
+    }
+
+    /** With {@code restoresMembers}, an undo also restores the members in corosync.conf. */
+    Trials(SharedFiles files, History history, InstantSource clock, boolean restoresMembers) {
+        this.restoresMembers = restoresMembers;
         this.files = files;
         this.records = new TrialFiles(files);
         this.history = history;
@@ -220,16 +228,25 @@ public final class Trials {
     List<String> changed(Trial trial, SavedFiles saved) throws IOException {
         List<String> covered = trial.paths().stream().map(Names::ofText).toList();
         SortedSet<String> paths = files.filePaths(covered, Trials::isCoverable);
+        MemberChanges members = memberChanges(saved);
         saved.forEach(
                 (path, content) -> {
+                    byte[] wanted = path.equals(CorosyncConf.PATH) ? members.config() : content;
                     if (ConfigVersion.isSameFile(
-                            path, content, files.readIfFile(path).orElse(null))) {
+                            path, wanted, files.readIfFile(path).orElse(null))) {
                         paths.remove(path);
                     } else {
                         paths.add(path);
                     }
                 });
+        paths.removeIf(members::covers);
         return List.copyOf(paths);
+    }
+
+    private MemberChanges memberChanges(SavedFiles saved) throws IOException {
+        return restoresMembers
+                ? MemberChanges.none(saved)
+                : MemberChanges.of(saved, files.readIfFile(CorosyncConf.PATH));
     }
 
     public TrialFiles records() {
@@ -314,11 +331,20 @@ public final class Trials {
         saved.forEach(
                 (path, content) -> {
                     if (restored.contains(path)) {
-                        takeStep(trial, path, () -> rollback.restore(path, content));
+                        // A node may join until the file is locked.
+                        Rollback.Wanted wanted =
+                                () ->
+                                        path.equals(CorosyncConf.PATH)
+                                                ? memberChanges(saved).config()
+                                                : content;
+                        takeStep(trial, path, () -> rollback.restore(path, wanted));
                     }
                 });
+        MemberChanges members = memberChanges(saved);
         for (String path : madeDuring(decided)) {
-            takeStep(decided, path, () -> rollback.deleteIfEmpty(path));
+            if (!members.covers(path)) {
+                takeStep(decided, path, () -> rollback.deleteIfEmpty(path));
+            }
         }
         // Otherwise another node has undone it, and the contents may be those of the next trial.
         if (records.advance(Stage.UNDOING, Stage.UNDONE)) {
@@ -345,13 +371,16 @@ public final class Trials {
         }
     }
 
-    /** Keeps state, files that another user has changed, and the corosync.conf of a new cluster. */
+    /** Keeps state, files that others have changed, and the cluster with its members. */
     private Trial.Outcome decide(Trial trial, SavedFiles saved) throws IOException {
         List<String> changed = changed(trial, saved);
         List<String> restored = new ArrayList<>(changed.stream().map(Names::toText).toList());
         List<String> kept = new ArrayList<>();
         if (!saved.contains(CorosyncConf.PATH) && restored.remove(CorosyncConf.PATH)) {
             kept.add(CorosyncConf.PATH + ": the cluster that was made meanwhile needs it");
+        }
+        for (String name : memberChanges(saved).names()) {
+            kept.add("the membership of " + name);
         }
         if (!changed.isEmpty()) {
             try (OpenPast past = history.open()) {
@@ -390,7 +419,7 @@ public final class Trials {
      * Finds files that another user has changed since a trial began. Another user is one with a
      * login on the machine or in Proxmox's API, except root and the user who began the trial.
      * Changes by root, by services and by nodes of pmxcfs, which name no author, belong to the
-     * trial.
+     * trial. The daemon of a new member counts as another user while it adopts its guests.
      */
     private static final class OtherAuthors {
         private static final String ROOT = "root";
@@ -436,6 +465,9 @@ public final class Trials {
         }
 
         private boolean isOther(Author by) {
+            if (by.program().equals(Programs.ADOPTION)) {
+                return true;
+            }
             if (by.loginUid() == Author.NO_LOGIN && by.apiUser().isEmpty()) {
                 return false;
             }

@@ -87,6 +87,11 @@ class TrialWatchTest {
                     }
 
                     @Override
+                    public boolean usesOtherConfig() {
+                        return !configs.isEmpty();
+                    }
+
+                    @Override
                     public void warn(String line) {
                         lines.add(line);
                     }

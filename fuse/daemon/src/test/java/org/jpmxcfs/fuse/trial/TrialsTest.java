@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,10 +28,13 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -282,6 +287,67 @@ class TrialsTest {
 
         // then
         assertEquals(old.replace("4", "6"), text("corosync.conf"));
+    }
+
+    @Test
+    void shouldKeepMembersThatHaveJoinedLeftOrBeenRenamed() throws IOException {
+        // given
+        CorosyncConf saved =
+                CorosyncConf.fresh("home", member(1, "a"))
+                        .withNode(member(2, "b"))
+                        .withNode(member(3, "c"))
+                        .withAddresses(Map.of("a", Map.of(1, "10.1.0.1")));
+        files.replace("corosync.conf", saved.toBytes());
+        node.makeDirectory("nodes/c");
+        node.write("nodes/c/host.fw", "rules");
+        trials.begin(ANNA, "a", LENGTH, List.of(""));
+        CorosyncConf members =
+                saved.withoutNode("b")
+                        .withName("c", "d")
+                        .withNode(member(4, "b"))
+                        .withFurtherAddresses("b", List.of("10.1.0.4"));
+        CorosyncConf tried = members.withAddresses(Map.of("a", Map.of(0, "10.9.9.9")));
+        files.replace("corosync.conf", tried.toBytes());
+        files.makeDirectory("nodes/d");
+        files.move("nodes/c/host.fw", "nodes/d/host.fw");
+        files.delete("nodes/c");
+        files.makeDirectoriesAbove("nodes/b/lxc/100.conf");
+        write(new Author(0, Author.NO_LOGIN, 11, Programs.ADOPTION), "storage.cfg", "of b");
+
+        // when
+        Trial undone = trials.undo().orElseThrow();
+
+        // then only the address is undone
+        CorosyncConf now = CorosyncConf.parse(files.read("corosync.conf").orElseThrow());
+        assertEquals(members.members(), now.members());
+        assertEquals(members.links(), now.links());
+        assertTrue(now.configVersion() > tried.configVersion());
+        assertEquals(List.of("corosync.conf"), undone.outcome().restored());
+        assertTrue(undone.outcome().kept().contains("the membership of b"), undone::toString);
+        assertEquals(Set.of("a", "b", "d"), Set.copyOf(files.list("nodes")));
+    }
+
+    @Test
+    void shouldRestoreMembersOnlyIfCorosyncHasGoneBackToThem() throws IOException {
+        // given
+        CorosyncConf saved = CorosyncConf.fresh("home", member(1, "a"));
+        for (boolean hasGoneBack : List.of(false, true)) {
+            files.replace("corosync.conf", saved.toBytes());
+            trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+            files.replace("corosync.conf", saved.withNode(member(2, "b")).toBytes());
+
+            // when
+            Trials.History history = () -> OpenPast.upTo(node.data(), node.lastIndex());
+            Trial undone = new Trials(files, history, InstantSource.system(), hasGoneBack).cancel();
+
+            // then
+            assertEquals(hasGoneBack, undone.outcome().restored().contains("corosync.conf"));
+            assertEquals(!hasGoneBack, text("corosync.conf").contains("name: b"));
+        }
+    }
+
+    private static Member member(int id, String name) {
+        return new Member(id, name, "10.0.0." + id, CorosyncConf.DEFAULT_PORT, true);
     }
 
     /** Otherwise a password in them could not be removed from the history. */

@@ -6,6 +6,9 @@ import org.jpmxcfs.log.model.Author;
 
 /** Classifies the program that wrote an entry. */
 public final class Programs {
+    /** The daemon of a new member, while it brings the member's guests into the cluster. */
+    public static final String ADOPTION = "jpmxcfs-adopt";
+
     private static final Set<String> PROXMOX_COMMANDS =
             Set.of(
                     "qm",
