@@ -405,6 +405,11 @@ final class NodeEngine extends NodePart
                     config.place(),
                     new ReportStore.OfPmxcfs());
         }
+        if (config.engine() != Engine.LOCAL
+                && (stored.isPresent() || storage.lostMembership().isEmpty())) {
+            Optional<String> cluster = stored.map(known -> known.identity().clusterName());
+            MembershipNote.of(config).ifPresent(note -> note.update(cluster));
+        }
         Optional<Path> hostConfig = config.machine().access().corosyncConf();
         return switch (next) {
             case MEMBER ->
@@ -424,7 +429,8 @@ final class NodeEngine extends NodePart
                             storage.materializer(),
                             config.storage().durability(),
                             hostConfig.orElse(Path.of(MachineAccess.COROSYNC_CONF)),
-                            detachment(next, hostConfig));
+                            detachment(next, hostConfig),
+                            storage.lostMembership());
             default ->
                     new SingleNode(
                             config.nodeName(),

@@ -69,6 +69,7 @@ final class NodeStorage extends NodePart {
     private Retention retention;
     private LossNote loss;
     private Optional<String> openGap = Optional.empty();
+    private Optional<String> lostMembership = Optional.empty();
 
     /**
      * Storage that is not open yet.
@@ -170,6 +171,17 @@ final class NodeStorage extends NodePart {
         }
         decision.warnings().forEach(notices);
         mode = decision.mode();
+        if (member.isEmpty() && hasNoTree(decision)) {
+            lostMembership =
+                    MembershipNote.of(config)
+                            .flatMap(
+                                    note ->
+                                            note.advice(
+                                                    config.nodeName(), found.host().clusterName()));
+        }
+        if (mode == Mode.SINGLE) { // in a cluster it is the reason why the node is read-only
+            lostMembership.ifPresent(notices);
+        }
         archive =
                 started(
                         new Archive(
@@ -189,6 +201,17 @@ final class NodeStorage extends NodePart {
                                 materializer,
                                 archive,
                                 Disclosure.HARMLESS::shownLength));
+    }
+
+    private boolean hasNoTree(StartDecision decision) throws IOException {
+        return decision.tree() == StartDecision.Tree.EMPTY
+                || NodeState.of(config.data()) instanceof NodeState.Joining
+                || decision.tree() == StartDecision.Tree.OF_CLUSTER;
+    }
+
+    /** The advice for a Raft member that has started with an emptied data directory. */
+    Optional<String> lostMembership() {
+        return lostMembership;
     }
 
     private static boolean isLogin(Mutation.LogMessage line) {

@@ -59,6 +59,7 @@ public final class CorosyncMember extends ClusterOrdering {
 
     private final Materializer materializer;
     private final Optional<String> detachment;
+    private final Optional<String> lostMembership;
     private final GroupState state;
     private final Corosync corosync;
     private final CorosyncEngine engine;
@@ -90,6 +91,7 @@ public final class CorosyncMember extends ClusterOrdering {
      * @param hostConfig the file from which this machine's Corosync reads its configuration
      * @param detachment why it takes no part, stays read-only, and leaves {@code hostConfig}
      *     unchanged; empty to take part
+     * @param lostMembership what to do if the tree never comes, because this node was a Raft member
      * @throws IOException if Corosync's libraries are missing
      */
     public CorosyncMember(
@@ -99,11 +101,13 @@ public final class CorosyncMember extends ClusterOrdering {
             Materializer materializer,
             Durability durability,
             Path hostConfig,
-            Optional<String> detachment)
+            Optional<String> detachment,
+            Optional<String> lostMembership)
             throws IOException {
         super(nodeName);
         this.materializer = materializer;
         this.detachment = detachment;
+        this.lostMembership = lostMembership;
         ClaimLedger ledger = new ClaimLedger(nodeName, materializer, System::nanoTime);
         this.state =
                 new GroupState(
@@ -310,6 +314,9 @@ public final class CorosyncMember extends ClusterOrdering {
     private String trouble(FileGroupStatus known) {
         if (detachment.isPresent()) {
             return detachment.get();
+        }
+        if (lostMembership.isPresent() && state.joining.isPending()) {
+            return lostMembership.get();
         }
         if (engine.isGone) {
             return engine.quorumTrouble()
