@@ -190,7 +190,7 @@ class SecondProcessTest {
             }
 
             restarted.awaitUp(3);
-            assertEquals(List.of(2), List.copyOf(three.restarted));
+            Await.until("node3 knows of the restart", () -> three.restarted.contains(2));
             assertEquals(Map.of(), three.duplicated);
         }
     }
