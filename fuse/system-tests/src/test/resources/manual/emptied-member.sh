@@ -10,5 +10,6 @@ start_emptied() {
 }
 
 put_back() {
-    find /var/lib/pve-cluster -mindepth 1 -delete && find /mnt/kept -mindepth 1 -maxdepth 1 -exec mv -t /var/lib/pve-cluster {} +
+    find /var/lib/pve-cluster -mindepth 1 -delete &&
+        find /mnt/kept -mindepth 1 -maxdepth 1 -exec mv -t /var/lib/pve-cluster {} +
 }
