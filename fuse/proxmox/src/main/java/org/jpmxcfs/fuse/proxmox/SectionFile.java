@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class SectionFile {
 
     private final List<String> preamble = new ArrayList<>(); // lines before the first section
     private final List<Section> sections = new ArrayList<>();
+    private final Map<String, Section> firstById = new HashMap<>();
     private int unknownLine; // number of the first line that Proxmox does not understand, or 0
 
     /**
@@ -133,8 +135,7 @@ public final class SectionFile {
             number++;
             Optional<Field> header = headerIn(path, line);
             if (header.isPresent()) {
-                file.sections.add(
-                        new Section(header.get().name(), header.get().value(), List.of(line)));
+                file.add(new Section(header.get().name(), header.get().value(), List.of(line)));
                 rules.header(number, header.get().value());
                 continue;
             }
@@ -158,7 +159,7 @@ public final class SectionFile {
     static SectionFile ofLines(String text) {
         SectionFile file = new SectionFile();
         for (String line : file.linesOf(text)) {
-            file.sections.add(new Section("", "line " + (file.sections.size() + 1), List.of(line)));
+            file.add(new Section("", "line " + (file.sections.size() + 1), List.of(line)));
         }
         return file;
     }
@@ -218,7 +219,12 @@ public final class SectionFile {
     }
 
     public Optional<Section> find(String id) {
-        return sections.stream().filter(section -> section.id().equals(id)).findFirst();
+        return Optional.ofNullable(firstById.get(id));
+    }
+
+    private void add(Section section) {
+        sections.add(section);
+        firstById.putIfAbsent(section.id(), section);
     }
 
     /**
@@ -238,6 +244,7 @@ public final class SectionFile {
         Section own = new Section(section.type(), section.id(), section.lines());
         if (find(own.id()).isPresent()) {
             sections.replaceAll(old -> old.id().equals(own.id()) ? own : old);
+            firstById.put(own.id(), own);
             return;
         }
         List<String> before = last();
@@ -246,7 +253,7 @@ public final class SectionFile {
             before.set(last, terminated(before.get(last)));
             before.add("\n");
         }
-        sections.add(own);
+        add(own);
     }
 
     /** The lines that the next one follows. */
@@ -259,7 +266,8 @@ public final class SectionFile {
         List<Section> next =
                 sections.stream().flatMap(section -> change.apply(section).stream()).toList();
         sections.clear();
-        sections.addAll(next);
+        firstById.clear();
+        next.forEach(this::add);
     }
 
     public byte[] toBytes() {
