@@ -376,9 +376,9 @@ enum SabotageKind {
     OLD_DAMAGE_ENDS_LEADER(
             "a leader ends at an old entry that it cannot read",
             "own rule",
-            "transport.raft.core.Leader",
-            "peer.nextIndex > log.deliveredIndex()",
-            "true",
+            "transport.raft.core.Log",
+            "? fromIndex <= deliveredIndex",
+            "? false",
             ClusterScenario.RANDOM_OPERATOR,
             50),
 

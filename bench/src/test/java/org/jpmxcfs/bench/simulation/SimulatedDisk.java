@@ -1,7 +1,5 @@
 package org.jpmxcfs.bench.simulation;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -235,7 +233,7 @@ final class SimulatedDisk {
 
     List<Entry> entries(long from, int bytesMax, int countMax) {
         if (from == unreadableIndex) {
-            throw new UncheckedIOException(new IOException("entry " + from + " is damaged"));
+            return List.of();
         }
         List<Entry> found = new ArrayList<>();
         int bytes = 0;

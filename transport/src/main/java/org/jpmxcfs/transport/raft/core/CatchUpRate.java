@@ -1,6 +1,5 @@
 package org.jpmxcfs.transport.raft.core;
 
-import java.util.concurrent.TimeUnit;
 
 /**
  * Measures how fast a peer that is behind receives the entries that it lacks.
@@ -10,10 +9,11 @@ import java.util.concurrent.TimeUnit;
  * the next period would complete them.
  */
 final class CatchUpRate {
-    static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
+    private static final long PERIOD_NANOS = 10 * NANOS_PER_SECOND;
 
     /** A period with a longer silence has measured an outage, and does not count. */
-    private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+    private static final long SILENCE_NANOS_MAX = 3 * NANOS_PER_SECOND;
 
     private long periodStartNanos;
     private long receivedCount; // entries, in this period

@@ -1,6 +1,5 @@
 package org.jpmxcfs.transport.raft.core;
 
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -305,15 +304,14 @@ final class Leader {
     }
 
     private void sendEntries(int id, Progress peer, Step step) {
-        List<Entry> entries;
-        try {
-            entries = entriesFrom(peer.nextIndex);
-        } catch (UncheckedIOException unreadable) {
-            if (peer.nextIndex > log.deliveredIndex()) {
-                throw unreadable; // this node needs the entry, too
+        List<Entry> entries = List.of();
+        if (peer.nextIndex <= log.lastIndex()) {
+            entries =
+                    log.entries(peer.nextIndex, settings.batchBytesMax(), settings.batchCountMax());
+            if (entries.isEmpty()) { // damaged
+                peer.awaitSnapshot(peer.nextIndex);
+                return;
             }
-            peer.awaitSnapshot(peer.nextIndex);
-            return;
         }
         int bytes = 0;
         for (Entry entry : entries) {
@@ -322,12 +320,6 @@ final class Leader {
         long prev = peer.nextIndex - 1;
         peer.sent(prev + entries.size(), bytes, step.nowNanos);
         sendAppend(id, peer, prev, entries, step);
-    }
-
-    private List<Entry> entriesFrom(long index) {
-        return index > log.lastIndex()
-                ? List.of()
-                : log.entries(index, settings.batchBytesMax(), settings.batchCountMax());
     }
 
     /**

@@ -190,7 +190,10 @@ public final class Log {
         }
     }
 
-    /** Consecutive entries from one that the journal holds; see {@link Source#entries}. */
+    /**
+     * Consecutive entries from one that the journal holds; see {@link Source#entries}. The list is
+     * empty if that entry is unreadable, which is tolerated only after its delivery.
+     */
     List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
         if (tail.containsKey(fromIndex)) {
             return entriesOfTail(fromIndex, bytesMax, countMax);
@@ -200,8 +203,8 @@ public final class Log {
         int count = (int) Math.min(countMax, limit - fromIndex);
         List<Entry> read = source.entries(fromIndex, bytesMax, count);
         Invariants.check(
-                !read.isEmpty() && read.get(0).index() == fromIndex,
-                "journal does not hold entry %d, last is %d",
+                read.isEmpty() ? fromIndex <= deliveredIndex : read.get(0).index() == fromIndex,
+                "journal cannot read entry %d, last is %d",
                 fromIndex,
                 lastIndex);
         return read;

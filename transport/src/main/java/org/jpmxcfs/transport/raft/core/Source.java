@@ -23,9 +23,9 @@ public interface Source {
      * @param fromIndex index of the first
      * @param bytesMax stop before the entry that would exceed this, except the first
      * @param countMax stop after this many, 1 or more
-     * @return at least one entry
-     * @throws java.io.UncheckedIOException when the first one cannot be read. A peer then gets a
-     *     snapshot; the node stops only if it has not applied that entry itself
+     * @return no entry if the first one cannot be read. A peer then gets a snapshot; the node stops
+     *     only if it has not applied that entry itself
+     * @throws java.io.UncheckedIOException to stop the node in any case
      */
     List<Entry> entries(long fromIndex, int bytesMax, int countMax);
 

@@ -1,7 +1,6 @@
 package org.jpmxcfs.transport.raft.node;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +55,6 @@ final class BatchReader {
         } catch (IOException e) {
             if (entries.isEmpty()) {
                 report(fromIndex, e);
-                throw new UncheckedIOException(e.getMessage(), e);
             }
         }
         return entries;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -117,7 +116,7 @@ class CatchUpTest {
     void shouldEndAtAnUnreadableEntryThatItHasNotAppliedItself() {
         leader.unreadableIndex = 1;
 
-        assertThrows(UncheckedIOException.class, this::refuseProbe);
+        assertThrows(IllegalStateException.class, this::refuseProbe);
     }
 
     private void reportEmptyJournal() {

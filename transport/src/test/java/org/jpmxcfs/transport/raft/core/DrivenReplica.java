@@ -2,8 +2,6 @@ package org.jpmxcfs.transport.raft.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -235,7 +233,7 @@ final class DrivenReplica
     @Override
     public List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
         if (fromIndex == unreadableIndex) {
-            throw new UncheckedIOException(new IOException("damaged"));
+            return List.of();
         }
         return journal.tailMap(fromIndex).values().stream().limit(countMax).toList();
     }

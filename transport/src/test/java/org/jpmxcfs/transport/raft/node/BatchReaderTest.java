@@ -1,12 +1,10 @@
 package org.jpmxcfs.transport.raft.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +64,7 @@ class BatchReaderTest {
         Path segment = flipBitOf(40);
 
         assertEquals(entries(1, 39), batches.read(1, UNLIMITED, UNLIMITED));
-        assertThrows(UncheckedIOException.class, () -> batches.read(40, UNLIMITED, UNLIMITED));
+        assertEquals(List.of(), batches.read(40, UNLIMITED, UNLIMITED));
 
         String warning = batches.damage().orElseThrow();
         assertTrue(warning.contains(segment.toString()), warning);
@@ -76,7 +74,7 @@ class BatchReaderTest {
     @Test
     void shouldEndTheWarningWhenTheDamagedEntryIsDeleted() throws IOException {
         flipBitOf(40);
-        assertThrows(UncheckedIOException.class, () -> batches.read(40, UNLIMITED, UNLIMITED));
+        assertEquals(List.of(), batches.read(40, UNLIMITED, UNLIMITED));
 
         journal.restartAt(ENTRIES + 1);
 
@@ -87,7 +85,7 @@ class BatchReaderTest {
     void shouldTakeAMissingSegmentForDamage() throws IOException {
         journal.restartAt(ENTRIES + 1);
 
-        assertThrows(UncheckedIOException.class, () -> batches.read(1, UNLIMITED, UNLIMITED));
+        assertEquals(List.of(), batches.read(1, UNLIMITED, UNLIMITED));
     }
 
     private Path flipBitOf(long index) throws IOException {
