@@ -17,7 +17,7 @@ import org.jpmxcfs.transport.seeds.Violation;
 final class Operator {
     private static final long MILLIS = 1_000_000;
     private static final long SECONDS = 1000 * MILLIS;
-    private static final int ACTIONS = 8;
+    private static final int ACTIONS = 6;
 
     /** The documented time from the start of a member to its quorum, after any absence. */
     private static final long QUORUM_NANOS_MAX = 30 * SECONDS;
@@ -32,6 +32,7 @@ final class Operator {
         START,
         ADD,
         REMOVE,
+        REMOVE_NEEDED,
         REPLACE,
         EMPTY,
         CLONE,
@@ -63,9 +64,10 @@ final class Operator {
     private void carryOut(Action action, SimulatedNode node) {
         switch (action) {
             case STOP -> stop(node);
-            case START -> members().stream().filter(n -> !n.isUp()).forEach(SimulatedNode::start);
+            case START -> startAll();
             case ADD -> add();
             case REMOVE -> remove(node);
+            case REMOVE_NEEDED -> removeNeeded(node);
             case REPLACE -> {
                 add();
                 remove(node);
@@ -88,6 +90,10 @@ final class Operator {
             }
         }
         return !node.isUp();
+    }
+
+    private void startAll() {
+        members().stream().filter(node -> !node.isUp()).forEach(SimulatedNode::start);
     }
 
     private boolean isSpare(SimulatedNode node) {
@@ -121,6 +127,21 @@ final class Operator {
         if (wanted.stream().anyMatch(member -> member.kind() == Member.Kind.NODE)) {
             run.want(wanted);
         }
+    }
+
+    /** The slip that does harm: all other members that can be spared are down. */
+    private void removeNeeded(SimulatedNode node) {
+        for (SimulatedNode other : members()) {
+            if (other != node && other != leader()) {
+                stop(other);
+            }
+        }
+        requireChanges();
+        remove(node);
+        requireChanges();
+        elect();
+        requireChanges();
+        startAll();
     }
 
     /** A member loses its data directory with its key, so it is removed and joins again. */

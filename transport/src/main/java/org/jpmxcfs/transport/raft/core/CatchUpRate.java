@@ -1,6 +1,5 @@
 package org.jpmxcfs.transport.raft.core;
 
-
 /**
  * Measures how fast a peer that is behind receives the entries that it lacks.
  *
