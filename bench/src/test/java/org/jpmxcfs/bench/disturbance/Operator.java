@@ -301,11 +301,13 @@ final class Operator {
             } finally {
                 target.node().disk().thaw();
             }
+            long copiedIndex = target.daemon().status().journal().lastIndex();
             clone.setEnvironment("JPMXCFS_JAVA_OPTS", Cluster.SMALL + " " + javaOptions());
             clone.startInForeground("--no-ipc", MOUNT_OPTION);
             for (long waited = 0; waited < CLONE_MILLIS; waited += RETRY_MILLIS) {
-                if (DisturbedRun.takesChange(clone.mount("barrier"))) {
-                    seen.broke("a second process of a member made a change");
+                if (DisturbedRun.takesChange(clone.mount("barrier"))
+                        || clone.status().journal().lastIndex() > copiedIndex) {
+                    seen.broke("a second process of a member was admitted");
                     break;
                 }
                 Thread.sleep(RETRY_MILLIS);
