@@ -22,7 +22,7 @@ import org.jpmxcfs.bench.ha.HaRecording;
  * @param secondsWithoutRenewal the longest time in which an HA service did not update its watchdog
  * @param expiredWatchdogs the number of nodes that would have been reset
  * @param resetHealthyNodes those of them that belong to a majority which nothing disturbed
- * @param brokenRules what the {@link Operator} found
+ * @param brokenRules what the {@link ClusterOperator} found
  * @param hasRecovered whether all nodes saved again after the last disturbance
  */
 record ClientReport(

@@ -45,9 +45,13 @@ final class DisturbedCluster implements AutoCloseable {
     }
 
     static DisturbedCluster forOperator(int nodeCount) throws Exception {
-        String javaOptions = JAVA_OPTIONS + " " + Operator.javaOptions();
+        String javaOptions = JAVA_OPTIONS + " " + ClusterOperator.javaOptions();
         return of(
-                Cluster.of(DisturbedCluster.class, nodeCount, javaOptions, Operator.MOUNT_OPTION));
+                Cluster.of(
+                        DisturbedCluster.class,
+                        nodeCount,
+                        javaOptions,
+                        ClusterOperator.MOUNT_OPTION));
     }
 
     private static DisturbedCluster of(Cluster raft) throws Exception {

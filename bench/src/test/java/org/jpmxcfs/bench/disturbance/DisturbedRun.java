@@ -60,7 +60,7 @@ final class DisturbedRun {
 
     private boolean carryOut(OperatorStep step, Observations seen) {
         try {
-            new Operator(cluster, seen, threads, step).run();
+            new ClusterOperator(cluster, seen, threads, step).run();
             return true;
         } catch (Exception | AssertionError stuck) {
             Throwable reason = stuck instanceof ExecutionException ? stuck.getCause() : stuck;

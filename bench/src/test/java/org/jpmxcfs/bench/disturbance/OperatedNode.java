@@ -15,7 +15,9 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
-/** A Raft member as the {@link Operator} sees it: its commands, and what it says of itself. */
+/**
+ * A Raft member as the {@link ClusterOperator} sees it: its commands, and what it says of itself.
+ */
 record OperatedNode(DisturbedNode node, Member member) {
     private static final int LOGGED_CHARS_MAX = 400;
 
@@ -66,7 +68,7 @@ record OperatedNode(DisturbedNode node, Member member) {
     CommandRun run(On place, String... words) {
         CommandRun run = runQuietly(place, words);
         String said = (run.err() + run.out()).strip().replace('\n', ' ');
-        Operator.log(
+        ClusterOperator.log(
                 "%s$ %s %s: status %d: %s"
                         .formatted(
                                 name(),
@@ -90,7 +92,7 @@ record OperatedNode(DisturbedNode node, Member member) {
         } finally {
             command.destroyForcibly();
         }
-        Operator.log(
+        ClusterOperator.log(
                 "%s$ %s %s: interrupted, status %d"
                         .formatted(name(), words[0], words[1], command.waitFor()));
     }

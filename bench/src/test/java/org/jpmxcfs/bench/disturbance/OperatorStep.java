@@ -8,7 +8,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * One action of the {@link Operator}, or one accident. It begins and ends with a whole cluster.
+ * One action of the {@link ClusterOperator}, or one accident. It begins and ends with a whole
+ * cluster.
  *
  * @param index its position among the steps of its seed, from 1
  * @param isAnotherDown whether a further member is dead meanwhile

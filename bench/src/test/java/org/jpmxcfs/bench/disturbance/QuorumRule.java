@@ -4,7 +4,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** The verdicts on what the {@link Operator} sees. Each names the broken rule, or is empty. */
+/**
+ * The verdicts on what the {@link ClusterOperator} sees. Each names the broken rule, or is empty.
+ */
 final class QuorumRule {
     private QuorumRule() {}
 

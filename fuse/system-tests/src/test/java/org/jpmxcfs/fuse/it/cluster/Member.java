@@ -129,7 +129,7 @@ public final class Member implements AutoCloseable {
         }
         JsonNode members = JsonMapper.builder().build().readTree(compared.out()).get("members");
         Set<String> digests = new HashSet<>();
-        members.forEach(member -> digests.add(member.get("digest").asText()));
+        members.forEach(member -> digests.add(member.path("digest").asText()));
         return members.size() == count && digests.size() == 1 && !digests.contains("");
     }
 

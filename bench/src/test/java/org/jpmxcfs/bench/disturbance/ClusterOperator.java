@@ -37,7 +37,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * Carries out one {@link OperatorStep} on a Raft cluster, and makes the cluster whole again as the
  * manual says. A majority of the voters runs throughout, so the cluster must accept changes.
  */
-final class Operator {
+final class ClusterOperator {
     /** Segments of 1 MiB, so that a few seconds of writes age a journal. */
     static final String MOUNT_OPTION = "--history=16MiB";
 
@@ -56,6 +56,7 @@ final class Operator {
     private static final int SMALL_WRITES = 300;
 
     private static final int LARGE_WRITE_BYTES = 100_000;
+    private static final int LARGE_WRITES_OF_A_ROUND = 8;
     private static final String CONF_LOCK = "priv/lock/" + ClusterLock.nameFor(CorosyncConf.PATH);
 
     private interface Action {
@@ -68,9 +69,9 @@ final class Operator {
     private final OperatorStep step;
     private final List<OperatedNode> nodes = new ArrayList<>();
     private final OperatedNode target;
-    private final OperatedNode console;
+    private OperatedNode console;
 
-    Operator(
+    ClusterOperator(
             DisturbedCluster cluster,
             Observations seen,
             ExecutorService threads,
@@ -250,14 +251,14 @@ final class Operator {
                                     .status()
                             == 0;
                 });
-        return new String[] {
-            "cluster",
-            "join",
-            "--token-file=" + token,
-            "--node=" + node.name(),
-            "--address=" + node.node().host().address(),
-            "--yes"
-        };
+        List<String> join =
+                new ArrayList<>(List.of("cluster", "join", "--yes", "--token-file=" + token));
+        join.add("--node=" + node.name());
+        join.add("--address=" + node.node().host().address());
+        if (step.kind() == Kind.BIT_FLIP) {
+            join.add("--replace");
+        }
+        return join.toArray(String[]::new);
     }
 
     private void forTargets(Action action) throws Exception {
@@ -319,16 +320,13 @@ final class Operator {
 
     /** If another member is down, it fails at the return, so the majority needs the target. */
     private void keepAway() throws Exception {
-        long lastIndex = target.daemon().status().journal().lastIndex();
         target.node().stop();
         requireChanges();
+        long lastIndex = console.daemon().status().journal().lastIndex();
         if (step.kind() == Kind.BIT_FLIP) {
             flipBit();
         } else {
-            writeUntil(
-                    () ->
-                            console.daemon().status().journal().firstIndex()
-                                    > lastIndex + SMALL_WRITES);
+            writeUntil(() -> console.daemon().status().journal().firstIndex() > lastIndex);
         }
         target.node().boot();
         loseAnother();
@@ -337,11 +335,23 @@ final class Operator {
         for (OperatedNode node : nodes) {
             if (step.kind() == Kind.BIT_FLIP
                     && node.run(On.DATA, "journal", "verify").status() != 0) {
-                node.node().stop();
-                node.run(On.DATA, "journal", "repair", "--yes").requireSuccess();
-                bootAll();
+                repair(node);
             }
         }
+    }
+
+    /** Damage in the newest entries cannot be repaired; the refusal names the other steps. */
+    private void repair(OperatedNode node) throws Exception {
+        console = node.equals(console) ? target : console;
+        node.node().stop();
+        if (node.run(On.DATA, "journal", "repair", "--yes").status() != 0) {
+            remove(node);
+            Files.move(
+                    node.daemon().data("cluster"),
+                    node.daemon().data("cluster." + System.nanoTime()));
+            addIfRemoved(node);
+        }
+        bootAll();
     }
 
     private void flipBit() throws IOException {
@@ -379,8 +389,10 @@ final class Operator {
         Until.holds(
                 "the journal has aged",
                 () -> {
-                    random.nextBytes(content);
-                    writeStatus(content);
+                    for (int i = 0; i < LARGE_WRITES_OF_A_ROUND; i++) {
+                        random.nextBytes(content);
+                        writeStatus(content);
+                    }
                     return isEnough.call();
                 });
     }
