@@ -122,7 +122,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
         }
         String warning =
                 found.host().namesOthers(found.nodeName())
-                        ? "corosync.conf of this machine names a cluster, but the tree has no corosync.conf: this node runs standalone; to join the cluster, stop the daemon, delete config.db and start it again"
+                        ? "corosync.conf of this machine names a cluster, but the tree has no corosync.conf: this node runs standalone; to join a Raft cluster, see 'jpmxcfs cluster join --help'; to join a Corosync cluster, stop the daemon, delete config.db and start it again"
                         : "";
         return serve(tree, Mode.SINGLE, found, "", warning);
     }
