@@ -287,6 +287,8 @@ final class ReplicaLoop {
         Map<Integer, Member> all = new LinkedHashMap<>();
         replica.members().forEach(member -> all.put(member.id(), member));
         wanted.forEach(member -> all.put(member.id(), member));
+        // A removed member is refused only after the commit, so that it can rely on the refusal.
+        replica.committedMembers().forEach(member -> all.putIfAbsent(member.id(), member));
         List<Member> others = all.values().stream().filter(m -> m.id() != config.self()).toList();
         // A needless call would end the link to a leader that this node does not know as a member.
         if (!all.isEmpty() && !others.equals(linked)) {

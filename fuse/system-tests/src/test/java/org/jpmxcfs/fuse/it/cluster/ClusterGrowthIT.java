@@ -73,6 +73,7 @@ class ClusterGrowthIT {
         goOnWhenTheLeaderIsRemoved();
         keepTheRemovedNodeOutWhetherItRunsOrIsStartedAgain();
         takeTheRemovedNodeAgainWithAnIdThatNoneHasHad();
+        confirmTheRemovalOfTheNodeThatIsAsked();
     }
 
     private static void makeManyFiles(Member first) throws IOException {
@@ -306,6 +307,15 @@ class ClusterGrowthIT {
         cluster.awaitQuorate();
         cluster.awaitEqual();
         assertTrue(Files.exists(removed.path("without-it")));
+    }
+
+    private void confirmTheRemovalOfTheNodeThatIsAsked() {
+        Member asked = cluster.others(removed).get(0);
+        Until.holds("all are online", () -> asked.status().order().onlineCount() == 3);
+
+        asked.command("remove", asked.name()).requireSuccess();
+
+        Until.holds("two are left", () -> removed.status().order().members().size() == 2);
     }
 
     /** The removed node says what it is, takes nothing, and has nothing of what came later. */

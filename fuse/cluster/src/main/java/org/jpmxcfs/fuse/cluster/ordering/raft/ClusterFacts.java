@@ -126,20 +126,26 @@ record ClusterFacts(
                 .orElse("");
     }
 
+    /** The others may refuse a removed node before it has learned of the commit. */
+    private boolean isRemoved() {
+        boolean isUnlisted =
+                config.filter(conf -> conf.member(status.self()).isEmpty()).isPresent();
+        boolean isMember =
+                status.membersUntilRemoved().stream()
+                        .anyMatch(member -> member.id() == status.self());
+        return isUnlisted && (!isMember || links.values().stream().anyMatch(LinkStatus::isRefused));
+    }
+
     /** That this node was removed, or that the removal of a voter waits; normally empty. */
     String removalTrouble() {
         if (config.isEmpty()) {
             return "";
         }
-        Predicate<Member> isListed = member -> config.get().member(member.id()).isPresent();
-        List<Member> voters = status.membersUntilRemoved().stream().filter(Member::voter).toList();
-        // The others may have closed the links before this node learned of the commit.
-        boolean isVoting =
-                voters.stream().anyMatch(voter -> voter.id() == status.self())
-                        && links.values().stream().noneMatch(LinkStatus::isRefused);
-        if (config.get().member(status.self()).isEmpty() && !isVoting) {
+        if (isRemoved()) {
             return REMOVED;
         }
+        Predicate<Member> isListed = member -> config.get().member(member.id()).isPresent();
+        List<Member> voters = status.membersUntilRemoved().stream().filter(Member::voter).toList();
         String unlisted = names(voters.stream().filter(isListed.negate()));
         String awaited =
                 names(
@@ -207,7 +213,11 @@ record ClusterFacts(
 
     /** The members in effect; before any are known, those of the configuration. */
     private List<Member> members() {
-        List<Member> present = status.membersUntilRemoved();
+        boolean isRemoved = isRemoved();
+        List<Member> present =
+                status.membersUntilRemoved().stream()
+                        .filter(member -> !isRemoved || member.id() != status.self())
+                        .toList();
         return present.isEmpty() ? config.map(CorosyncConf::members).orElse(List.of()) : present;
     }
 
