@@ -22,10 +22,10 @@ final class Operator {
     /** The documented time from the start of a member to its quorum, after any absence. */
     private static final long QUORUM_NANOS_MAX = 30 * SECONDS;
 
-    /** The changes of a long absence would take 50 s on this line. */
+    /** The changes of a long absence would take over a minute on this line. */
     private static final int SLOW_LINE_BYTES = 7000;
 
-    private static final int LONG_ABSENCE_CHANGES = 300;
+    private static final int LONG_ABSENCE_CHANGES = 450;
 
     private enum Action {
         STOP,

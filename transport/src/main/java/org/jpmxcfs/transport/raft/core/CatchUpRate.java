@@ -3,13 +3,19 @@ package org.jpmxcfs.transport.raft.core;
 /**
  * Measures how fast a peer that is behind receives the entries that it lacks.
  *
- * <p>Entries are better than a snapshot, which leaves a gap in the peer's history. But the peer has
- * no quorum until it has all of them. So it gets entries for one period, and further ones only if
- * the next period would complete them.
+ * <p>Entries are better than a snapshot, which leaves a permanent gap in the peer's history. But
+ * the peer has no quorum until it has all of them. So it gets entries for one period, and further
+ * ones only if a few more periods would complete them.
  */
 final class CatchUpRate {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final long PERIOD_NANOS = 10 * NANOS_PER_SECOND;
+
+    /**
+     * The limit for the rest, in periods. It covers a weekend of HA on a slow machine. The real
+     * time is shorter, since the first period includes the warm-up of a peer that has just started.
+     */
+    private static final int FURTHER_PERIODS_MAX = 3;
 
     /** A period with a longer silence has measured an outage, and does not count. */
     private static final long SILENCE_NANOS_MAX = 3 * NANOS_PER_SECOND;
@@ -40,13 +46,10 @@ final class CatchUpRate {
         return nowNanos - periodStartNanos >= PERIOD_NANOS;
     }
 
-    /**
-     * Whether the missing entries would take longer than another period, and longer than a
-     * snapshot.
-     */
+    /** Whether the missing entries would take too long, and longer than a snapshot. */
     boolean favoursSnapshot(long missingCount, long snapshotBytes) {
         return receivedCount > 0
-                && missingCount > receivedCount
+                && missingCount > FURTHER_PERIODS_MAX * receivedCount
                 && missingCount * (receivedBytes / receivedCount) > snapshotBytes;
     }
 

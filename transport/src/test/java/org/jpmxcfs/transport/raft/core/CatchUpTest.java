@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Node 3 returns with an empty journal. It gets entries, unless a snapshot is the better way. */
 class CatchUpTest {
     private static final int AWAY = 3;
-    private static final int ENTRIES = 500;
+    private static final int ENTRIES = 1000;
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** One entry is in flight at a time. */
@@ -40,10 +40,10 @@ class CatchUpTest {
     }
 
     @Test
-    void shouldSendAllEntriesIfASecondPeriodCompletesThem() {
+    void shouldSendAllEntriesIfThreeFurtherPeriodsCompleteThem() {
         reportEmptyJournal();
 
-        receive(3, 170);
+        receive(3, 340);
 
         assertFalse(hasTakenSnapshot);
         assertEquals(leader.lastIndex(), received);
@@ -65,7 +65,7 @@ class CatchUpTest {
         leader.stateBytes = 1 << 20;
         reportEmptyJournal();
 
-        receive(2, 260);
+        receive(2, 510);
 
         assertFalse(hasTakenSnapshot);
         assertEquals(leader.lastIndex(), received);
@@ -77,7 +77,7 @@ class CatchUpTest {
         receive(3, 5);
 
         receive(0, 150);
-        receive(3, 170);
+        receive(3, 340);
 
         assertFalse(hasTakenSnapshot);
         assertEquals(leader.lastIndex(), received);
