@@ -19,7 +19,7 @@ final class Operator {
     private static final long SECONDS = 1000 * MILLIS;
     private static final int ACTIONS = 6;
 
-    /** The documented time from the start of a member to its quorum, after any absence. */
+    /** The limit from the start of a member to its quorum, also after a long absence. */
     private static final long QUORUM_NANOS_MAX = 30 * SECONDS;
 
     /** The changes of a long absence would take over a minute on this line. */

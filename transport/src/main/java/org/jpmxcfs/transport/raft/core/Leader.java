@@ -288,13 +288,22 @@ final class Leader {
             sendEntries(id, peer, step);
         }
         if (peer.mode == Progress.Mode.SNAPSHOT) {
-            snapshotSender.send(id, peer.snapshotIndexMin, step);
+            sendSnapshot(id, peer, step);
         }
         // Most peers learn it with the next entries; not those that wait for it, or get no more.
         if (peer.sentCommitted < log.committedIndex()
                 && (isNoticeDue || peer.isAwaitingCommit || log.membership().find(id) == null)) {
             peer.setSentCommitted(log.committedIndex());
             step.send(id, new Message.Committed(termState.term(), log.committedIndex()));
+        }
+    }
+
+    /** A transfer to a peer that is away would pin the journal, and be outdated at its return. */
+    private void sendSnapshot(int id, Progress peer, Step step) {
+        if (hears(id, step.nowNanos)) {
+            snapshotSender.send(id, peer.snapshotIndexMin, step);
+        } else if (silentNanos(id, step.nowNanos) >= RaftSettings.LEASE_NANOS) {
+            snapshotSender.forget(id);
         }
     }
 

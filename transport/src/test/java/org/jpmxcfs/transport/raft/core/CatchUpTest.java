@@ -113,6 +113,23 @@ class CatchUpTest {
     }
 
     @Test
+    void shouldNotKeepTheJournalForASnapshotWhoseReceiverHasGone() {
+        // given
+        reportEmptyJournal();
+        leader.unreadableIndex = 5;
+        receive(4, 1);
+        leader.take(new Input.SnapshotTaken(ENTRIES, 10, new byte[32]));
+
+        // when
+        receive(0, 110);
+        leader.take(new Input.DropAllowed(ENTRIES + 1));
+
+        // then
+        assertEquals(ENTRIES + 1, leader.replica.log().mark().index());
+        assertFalse(leader.effects.contains("snapshot"), "no snapshot before its return");
+    }
+
+    @Test
     void shouldEndAtAnUnreadableEntryThatItHasNotAppliedItself() {
         leader.unreadableIndex = 1;
 
