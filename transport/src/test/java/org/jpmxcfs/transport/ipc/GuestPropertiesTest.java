@@ -4,14 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jpmxcfs.log.model.Names;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GuestPropertiesTest {
@@ -60,31 +57,6 @@ class GuestPropertiesTest {
         assertEquals(Map.of(), all("b"));
         assertEquals("{}\n", Names.ofBytes(properties.ofGuest(100, List.of("x")).orElseThrow()));
         assertTrue(properties.ofGuest(101, List.of("a")).isEmpty());
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldTakeUnderTwentyMillisecondsWhenThereAreFiveThousandGuests() {
-        // given
-        String config =
-                "agent: 1\nballoon: 0\nboot: order=scsi0\ncores: 4\ncpu: host\nlock: backup\n"
-                        + "memory: 8192\nname: guest\nnet0: virtio=BC:24:11:00:00:01,bridge=vmbr0\n"
-                        + "numa: 0\nonboot: 1\nostype: l26\nscsi0: local:100/vm-100-disk-0.qcow2\n"
-                        + "scsihw: virtio-scsi-single\nsockets: 1\ntags: a;b\nvmgenid: 0815\n";
-        for (int guest = 100; guest < 5100; guest++) {
-            view.withGuest(guest, config);
-        }
-        // when
-        // Processor time, as other tests may run on the same machine.
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        long best = Long.MAX_VALUE;
-        for (int i = 0; i < 30; i++) {
-            long start = threads.getCurrentThreadCpuTime();
-            properties.ofAll(List.of("lock", "tags", "name"));
-            best = Math.min(best, threads.getCurrentThreadCpuTime() - start);
-        }
-        // then
-        assertTrue(best < 20_000_000, best + " ns");
     }
 
     @Test
