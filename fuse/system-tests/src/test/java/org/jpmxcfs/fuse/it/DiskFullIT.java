@@ -15,6 +15,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
@@ -160,12 +162,18 @@ class DiskFullIT {
         daemon.startInForeground();
         // when: the node's own history would fill the disk twice, and then another program does
         LargeSaves.replace(LargeSaves.to(daemon.mount("large")), 2 * DISK_BYTES);
-        acknowledged.put(
-                "large",
-                LargeSaves.replaceOnFilledDisk(LargeSaves.to(daemon.mount("large")), disk));
+        acknowledged.put("large", LargeSaves.replaceOnFilledDisk(this::saveAsHistory, disk));
         // then
         Files.delete(daemon.data("ballast"));
         requireAllAfterRestart();
+    }
+
+    /** An entry is history that may be given up only when the database has it. */
+    private void saveAsHistory(byte[] content) throws IOException {
+        LargeSaves.to(daemon.mount("large")).save(content);
+        if (Files.notExists(daemon.data("ballast"))) {
+            LiveMount.flush(new DataDirectory(daemon.data()));
+        }
     }
 
     @Test
