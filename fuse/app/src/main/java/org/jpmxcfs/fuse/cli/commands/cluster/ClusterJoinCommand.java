@@ -337,7 +337,7 @@ final class ClusterJoinCommand extends PrintingCommand {
 
     /** Lists the guests that do not come along, except those that came from this cluster. */
     private void listLeftBehind(Tree tree, InheritedGuests inherited, Predicate<Guest> isLeft) {
-        // A cluster that was created anew from another member has the same guests.
+        // A cluster that was recreated from another member has the same guests.
         String label =
                 inherited.origin() == Origin.UNRELATED ? "not added: " : "only in the backup: ";
         printSome(
