@@ -255,6 +255,10 @@ public record OrderStatus(
         return Optional.ofNullable(cluster);
     }
 
+    public boolean hasMember(String name) {
+        return members.stream().anyMatch(member -> member.name().equals(name));
+    }
+
     /** Members that are online; a node without a cluster is one. */
     public long onlineCount() {
         return cluster == null ? 1 : members.stream().filter(Member::online).count();

@@ -412,10 +412,6 @@ public record LiveMount(Path point, NodeStatus status) {
         return DaemonCommands.ofProcess(status.daemon().processId(), ownPoint(), data());
     }
 
-    public boolean knowsMember(String name) {
-        return status.order().members().stream().anyMatch(member -> member.name().equals(name));
-    }
-
     /** Whether pmxcfs serves the tree, and the daemon only follows it. */
     public boolean isObserved() {
         return status.order().mode() == OrderStatus.Mode.OBSERVER;

@@ -31,7 +31,7 @@ public record MemberRemoval(
     public void remove(String node) throws IOException {
         CorosyncConf before = file.read();
         requireSpareVote(node, before);
-        if (before.member(node).isEmpty() && isMember(node)) {
+        if (before.member(node).isEmpty() && order.take().hasMember(node)) {
             requireCommit(node);
             return;
         }
@@ -53,11 +53,7 @@ public record MemberRemoval(
     }
 
     private boolean awaitCommit(String node) throws IOException {
-        return Polling.await(commitWithin, () -> !isMember(node));
-    }
-
-    private boolean isMember(String node) throws IOException {
-        return order.take().members().stream().anyMatch(member -> member.name().equals(node));
+        return Polling.await(commitWithin, () -> !order.take().hasMember(node));
     }
 
     /** Removing a voter that is offline, or a member without a vote, never costs the quorum. */

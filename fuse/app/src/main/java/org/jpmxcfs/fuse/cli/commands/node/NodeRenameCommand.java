@@ -129,7 +129,8 @@ final class NodeRenameCommand extends PrintingCommand {
     /** Waits until the cluster knows the new name; {@code otherwise} is the reason and a remedy. */
     private void awaitName(DataDirectory data, String otherwise) throws IOException {
         Path mountPoint = DataDirLock.mountPoint(data).orElseThrow();
-        if (!Polling.await(LOADED_WITHIN, () -> LiveMount.at(mountPoint).knowsMember(to))) {
+        if (!Polling.await(
+                LOADED_WITHIN, () -> LiveMount.at(mountPoint).status().order().hasMember(to))) {
             throw new UserException(
                     "corosync.conf has the name %s, but after %d s %s"
                             .formatted(to, LOADED_WITHIN.toSeconds(), otherwise));
