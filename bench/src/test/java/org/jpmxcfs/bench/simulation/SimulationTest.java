@@ -56,7 +56,8 @@ class SimulationTest {
      * requests with one number, as it was chosen before an older copy of the disk had caught up.
      * 2000006844: a standby whose snapshot held entries that all voters had lost with their power.
      * 2726907685228594856: a simulated crash that a slow disk had delayed beyond the end of faults.
-     * 155: a snapshot that was taken for a member long before its return.
+     * 155: a snapshot that was taken for a member long before its return. 5081: a commit index that
+     * only a rejected message had, and that the next leader did not know yet.
      */
     @ParameterizedTest
     @ValueSource(
@@ -69,7 +70,8 @@ class SimulationTest {
                 911025405,
                 2000006844,
                 2726907685228594856L,
-                155
+                155,
+                5081
             })
     void shouldKeepWhatOnceWasBroken(long seed) {
         Simulation run = Simulation.run(seed);

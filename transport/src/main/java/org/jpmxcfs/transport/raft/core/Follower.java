@@ -22,6 +22,7 @@ final class Follower {
     private long matchedIndex; // the journal equals that of matchedTerm's leader up to here
     private long leaderStored; // the journal of the leader of matchedTerm counts up to here
     private long heardCommitted; // highest index that a leader said is committed
+    private long announcedCommitted; // the same, also by messages that were rejected
 
     private Message.HeartbeatReply sentReply; // the newest one; null when it was left out since
     private SnapshotMetadata snapshotMark; // of the snapshot being received; null for none
@@ -49,8 +50,9 @@ final class Follower {
         termState.enterIfNewer(term, step);
         termState.follow(from, step);
         // Until it commits an entry of its own term, a leader can know less than an earlier one.
-        boolean isOutdated = committed < heardCommitted && log.termAt(committed) != term;
-        contact.heardLeader(isOutdated ? heardCommitted : committed);
+        boolean isOutdated = committed < announcedCommitted && log.termAt(committed) != term;
+        announcedCommitted = Math.max(announcedCommitted, committed);
+        contact.heardLeader(isOutdated ? announcedCommitted : committed);
         return true;
     }
 
