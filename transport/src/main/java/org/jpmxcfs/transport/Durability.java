@@ -1,6 +1,6 @@
 package org.jpmxcfs.transport;
 
-/** How hard the journal is synced before a mutation is acknowledged. DESIGN, rule 2. */
+/** How hard the journal is synced before a mutation is acknowledged. */
 public enum Durability {
     /**
      * An acknowledgement waits for stable storage only where fsync or O_SYNC asks for it; the rest
