@@ -3,6 +3,7 @@ package org.jpmxcfs.log.audit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
+import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.audit.ChainFile.Chain;
@@ -24,9 +26,6 @@ import org.jpmxcfs.log.util.Sha256;
 
 /** Continues the chain of a journal, in the background. One thread. */
 public final class AuditChain {
-    /** Entries of a block. A check names the block that was changed, not the entry. */
-    private static final int BLOCK_ENTRIES = 4 << 10;
-
     private static final int BATCH_BLOCKS = 4;
 
     private final ChainFile file;
@@ -113,6 +112,22 @@ public final class AuditChain {
         return last == null ? startHash : last.hash();
     }
 
+    /**
+     * Gives a chain that cannot be read a dated name, so that {@link #open} begins a new one.
+     * Returns the chain's former name.
+     */
+    public static Optional<Path> setAsideIfUnreadable(Path journalDirectory, Instant now)
+            throws IOException {
+        ChainFile file = new ChainFile(journalDirectory);
+        try {
+            file.read();
+            return Optional.empty();
+        } catch (ChainFile.UnreadableException e) {
+            DatedCopy.put(file.path, now);
+            return Optional.of(file.path);
+        }
+    }
+
     /** The last entry of this journal that a stored chain covers; 0 if there is no such chain. */
     public static long lastIndexIn(Path journalDirectory, UUID journal) throws IOException {
         return new ChainFile(journalDirectory)
@@ -169,7 +184,7 @@ public final class AuditChain {
                 throw new IOException("the journal ends before entry " + next);
             }
             long entrySegment = reader.position() == null ? -1 : reader.position().segment();
-            boolean isFull = block != null && next - block.firstIndex() >= BLOCK_ENTRIES;
+            boolean isFull = block != null && next - block.firstIndex() >= ChainBlock.ENTRIES_MAX;
             // A block ends with its segment, so that it stays verifiable until that is dropped.
             if (block == null || isFull || entrySegment != segment) {
                 if (block != null) {

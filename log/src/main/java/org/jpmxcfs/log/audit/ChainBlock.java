@@ -19,6 +19,9 @@ record ChainBlock(long firstIndex, long lastIndex, byte[] secret, byte[] hash) {
     static final int SECRET_BYTES = 16;
     static final int BYTES = 2 * Long.BYTES + SECRET_BYTES + Sha256.BYTES;
 
+    /** A check names the block that was changed, not the entry. */
+    static final int ENTRIES_MAX = 4 << 10;
+
     private static final byte[] ERASED = new byte[SECRET_BYTES];
 
     /** A block that records the loss of entries that the chain covers. */
@@ -37,6 +40,11 @@ record ChainBlock(long firstIndex, long lastIndex, byte[] secret, byte[] hash) {
 
     boolean isLoss() {
         return lastIndex < firstIndex;
+    }
+
+    /** Whether a chain can have such a block. Its indexes have no checksum. */
+    boolean isPossible() {
+        return isReplacedState() || lastIndex - firstIndex < ENTRIES_MAX;
     }
 
     boolean isErased() {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Sha256;
 
@@ -80,6 +81,17 @@ final class ChainFile {
         }
     }
 
+    /** The chain is damaged, or has the format of a newer version. */
+    static final class UnreadableException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        UnreadableException(Path chain) {
+            super(
+                    chain
+                            + " is no hash chain that this version can read; the daemon begins a new one");
+        }
+    }
+
     private final Path directory;
     final Path path; // of the chain itself
 
@@ -92,16 +104,16 @@ final class ChainFile {
     Optional<Chain> read() throws IOException {
         ByteBuffer in;
         try {
-            in = ByteBuffer.wrap(Files.readAllBytes(path));
+            in =
+                    ByteBuffer.wrap(
+                            SystemError.unlessBadBlock(path, () -> Files.readAllBytes(path))
+                                    .orElseThrow(() -> new UnreadableException(path)));
         } catch (NoSuchFileException missing) {
             return Optional.empty();
         }
         int format = in.remaining() < HEADER_BYTES || in.getInt() != MAGIC ? 0 : in.getInt();
         if (format != FORMAT && format != FORMAT_WITH_SALTED_TEXTS) {
-            throw new IOException(
-                    path
-                            + " is no hash chain that this version can read; move it away to"
-                            + " begin a new one");
+            throw new UnreadableException(path);
         }
         UUID journal = new UUID(in.getLong(), in.getLong());
         long startIndex = in.getLong();
@@ -110,6 +122,9 @@ final class ChainFile {
         List<ChainBlock> blocks = new ArrayList<>();
         while (in.remaining() >= ChainBlock.BYTES) {
             blocks.add(ChainBlock.decode(in));
+        }
+        if (!blocks.stream().allMatch(ChainBlock::isPossible)) {
+            throw new UnreadableException(path);
         }
         return Optional.of(
                 new Chain(

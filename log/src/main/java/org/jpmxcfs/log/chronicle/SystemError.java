@@ -1,6 +1,12 @@
 package org.jpmxcfs.log.chronicle;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.UUID;
 import net.openhft.posix.PosixAPI;
 
 /**
@@ -8,6 +14,7 @@ import net.openhft.posix.PosixAPI;
  * the C library has for it in the language of this process. So the number is looked up there, too.
  */
 public enum SystemError {
+    EIO(5),
     ENOSPC(28),
     ECONNABORTED(103),
     ENOTCONN(107),
@@ -32,6 +39,52 @@ public enum SystemError {
     /** Whether a file system had no space, or none within a quota. */
     public static boolean isDiskFull(Throwable failure) {
         return ENOSPC.isReasonOf(failure) || EDQUOT.isReasonOf(failure);
+    }
+
+    /** A read of one file. */
+    @FunctionalInterface
+    public interface Read<T> {
+        T run() throws IOException;
+    }
+
+    /**
+     * Runs a read; empty if it meets a bad block, which is damage like wrong bytes. That is {@link
+     * #EIO} before and after the disk has completed a write. A disk that fails as a whole throws
+     * instead, and one that has failed for a moment answers the second read.
+     */
+    public static <T> Optional<T> unlessBadBlock(Path file, Read<T> read) throws IOException {
+        for (boolean isRepeated = false; ; isRepeated = true) {
+            try {
+                return Optional.of(read.run());
+            } catch (IOException e) {
+                if (!EIO.isReasonOf(e) || isDiskFailing(file)) {
+                    throw e;
+                }
+                if (isRepeated) {
+                    return Optional.empty();
+                }
+            }
+        }
+    }
+
+    /**
+     * Whether a write beside a file fails with {@link #EIO}, and not just for lack of space or
+     * rights.
+     */
+    public static boolean isDiskFailing(Path file) {
+        Path trial = file.resolveSibling(".trial-" + UUID.randomUUID());
+        try (FileChannel channel =
+                JournalDirectory.open(
+                        trial,
+                        StandardOpenOption.CREATE_NEW,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE)) {
+            channel.write(ByteBuffer.allocate(1));
+            channel.force(false);
+            return false;
+        } catch (IOException e) {
+            return EIO.isReasonOf(e);
+        }
     }
 
     /** Throws a failure again, unless its reason is a full disk. */
