@@ -59,6 +59,7 @@ public final class ChronicleJournal implements Journal {
     private volatile Runnable placeCheck = () -> {};
     private volatile Runnable spaceCheck = () -> {};
     private long checkedBytes; // what the writer had allocated at the last space check
+    private volatile long refusedBytes;
     private volatile boolean isSegmentEnded; // the next append begins a new one
     private volatile boolean isSuspended;
     private volatile String obstacle = ""; // why deleted files are not restored, if that is known
@@ -300,9 +301,16 @@ public final class ChronicleJournal implements Journal {
                 if (e.reason() != Reason.FULL || isSuspended || retries == FULL_DISK_RETRIES) {
                     throw e;
                 }
+                refusedBytes = encoder.getAsInt();
                 spaceCheck.run();
+                refusedBytes = 0;
             }
         }
+    }
+
+    /** The size of the record that has found no space, and waits for the space check; else 0. */
+    public long refusedBytes() {
+        return refusedBytes;
     }
 
     /** Begins a segment if there is none or the newest has reached its age or size. */
@@ -508,6 +516,7 @@ public final class ChronicleJournal implements Journal {
      * @param edit returns the replacement of an entry, which takes as many bytes, or the entry
      *     itself. It also gets entries that were truncated
      * @return false if {@code pace} has ended the work, or the disk has no space for a copy
+     * @throws JournalException {@code DAMAGED} if a segment is, after all others were rewritten
      */
     public boolean rewrite(long sinceMillis, UnaryOperator<Entry> edit, LongPredicate pace)
             throws JournalException {

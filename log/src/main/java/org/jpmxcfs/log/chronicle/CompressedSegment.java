@@ -198,7 +198,7 @@ final class CompressedSegment implements SegmentBytes {
             return false;
         }
         if (members.isEmpty()) {
-            fileBytes = file.channel().size();
+            fileBytes = file.size();
         }
         Member member = member(header.flip(), end(), nextAt + HEADER_BYTES);
         if (member == null || member.compressedAt + member.compressedBytes > fileBytes) {
@@ -308,6 +308,11 @@ final class CompressedSegment implements SegmentBytes {
         while (countOf(isBefore) == members.size() && findMember()) {}
         int count = countOf(isBefore);
         return count == 0 ? 0 : members.get(count - 1).block.offset();
+    }
+
+    @Override
+    public boolean hasBadBlock() {
+        return file.hasBadBlock();
     }
 
     private int countOf(Predicate<Block> isBefore) {

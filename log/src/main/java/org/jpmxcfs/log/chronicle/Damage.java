@@ -19,7 +19,9 @@ public record Damage(
         CHECKSUM("a record fails its checksum"),
         HOLE("records are missing in this file"),
         ORDER("entries are not in order"),
-        MISSING("the segment before this file is missing or unreadable");
+        MISSING("the segment before this file is missing or unreadable"),
+        /** Unlike wrong bytes, a power failure does not cause it. */
+        BAD_BLOCK("the disk cannot read a block of this file");
 
         private final String text;
 

@@ -217,8 +217,17 @@ final class JournalDirectory {
         return name.equals("lock") // of earlier versions
                 || name.equals(METADATA)
                 || name.equals("lost+found")
-                || name.contains(ASIDE)
+                || isCopy(name)
                 || name.startsWith(".");
+    }
+
+    /** Whether a repair has kept a file, or an administrator, as in {@code NAME.cq4.bak}. */
+    static boolean isCopy(String name) {
+        int length = NAME_FORM.length() + SUFFIX.length();
+        return name.contains(ASIDE)
+                || (name.length() > length
+                        && isSegment(name.substring(0, length))
+                        && !name.substring(length).equals(COMPRESSED_SUFFIX));
     }
 
     static void createDirectory(Path directory) throws JournalException {

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +31,8 @@ public final class JournalFiles {
     private final Path directory;
     private final List<Segment> selected = new ArrayList<>(); // by number; some may be missing
     private final List<Path> rejected = new ArrayList<>();
-    // Files after the newest segment whose first record is damaged, with their newest entries.
-    private final TreeMap<Path, Long> damagedEnd = new TreeMap<>();
+    // Files after the newest segment whose first record is damaged.
+    private final TreeMap<Path, SegmentScan.First> damagedEnd = new TreeMap<>();
     private boolean isForked;
 
     // As the last check has found them.
@@ -83,7 +82,7 @@ public final class JournalFiles {
                         .findFirst();
         newestFirst.forEach((file, first) -> select(file, first, journal));
         if (!damagedEnd.isEmpty()
-                && newestFirst.values().stream().allMatch(SegmentScan.First::isNothing)) {
+                && newestFirst.values().stream().allMatch(SegmentScan.First::isForeign)) {
             throw JournalScan.holdsNothing(JournalDirectory.storedFile(damagedEnd.firstKey()));
         }
     }
@@ -94,7 +93,7 @@ public final class JournalFiles {
             if (!first.isUnfinished()
                     || JournalDirectory.isCompressed(file)
                     || !damagedEnd.isEmpty()) {
-                damagedEnd.put(file, first.found().newestIndexAfter());
+                damagedEnd.put(file, first);
             }
         } else if (start == null || !start.journal().equals(journal.orElseThrow())) {
             rejected.add(file);
@@ -244,8 +243,12 @@ public final class JournalFiles {
         long last = Math.max(0, walk.lastIndex());
         if (!damagedEnd.isEmpty()) {
             Path file = JournalDirectory.storedFile(damagedEnd.firstKey());
-            long seen = Math.max(last, Collections.max(damagedEnd.values()));
-            gaps.add(new Gap(Damage.Kind.CHECKSUM, file, newest, 0, last + 1, seen, true, false));
+            long seen =
+                    damagedEnd.values().stream()
+                            .mapToLong(first -> first.found().newestIndexAfter())
+                            .reduce(last, Math::max);
+            Damage.Kind kind = damagedEnd.firstEntry().getValue().damage();
+            gaps.add(new Gap(kind, file, newest, 0, last + 1, seen, true, false));
         }
         if (!table.isEmpty()
                 && !table.newest().start().boot().id().equals(bootId)
@@ -264,15 +267,13 @@ public final class JournalFiles {
     }
 
     private static Gap afterPowerCutIn(Path tail, Gap gap) {
-        return new Gap(
-                gap.kind(),
-                gap.file(),
-                gap.segment(),
-                gap.offset(),
-                gap.first(),
-                gap.last(),
-                gap.isOpenEnded(),
-                gap.file().equals(tail) && gap.kind() != Damage.Kind.MISSING);
+        // A segment has no name before its beginning is synced.
+        boolean isInHeader = gap.offset() == 0 && !gap.isOpenEnded();
+        return gap.withPowerCut(
+                gap.file().equals(tail)
+                        && !isInHeader
+                        && gap.kind() != Damage.Kind.MISSING
+                        && gap.kind() != Damage.Kind.BAD_BLOCK);
     }
 
     /** The entries of the last {@link #check}, up to this one. Reading one in a gap fails. */
@@ -312,14 +313,13 @@ public final class JournalFiles {
 
     // --- repairing ------------------------------------------------------------------------------
 
-    /** The files that repairs have kept under dated names. */
+    /** The copies of segments that repairs and administrators have kept. */
     public static List<Path> keptIn(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(
-                            file -> file.getFileName().toString().contains(JournalDirectory.ASIDE))
+            return files.filter(file -> JournalDirectory.isCopy(file.getFileName().toString()))
                     .toList();
         }
     }
@@ -335,7 +335,12 @@ public final class JournalFiles {
 
     /** Ends the journal before a gap. Returns the dated names of the former files. */
     public List<Path> cut(Gap gap, Instant now) throws IOException {
-        segments.removeIf(segment -> segment.start().number() > gap.segment());
+        segments.removeIf(
+                segment ->
+                        segment.start().number() > gap.segment()
+                                || (gap.offset() == 0
+                                        && JournalDirectory.storedFile(segment.file())
+                                                .equals(gap.file())));
         List<Path> files = JournalDirectory.list(directory);
         if (!segments.isEmpty()) {
             int last = files.indexOf(segments.get(segments.size() - 1).file());

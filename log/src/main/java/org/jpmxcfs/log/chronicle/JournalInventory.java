@@ -53,6 +53,11 @@ public record JournalInventory(
             return first <= last;
         }
 
+        /** The same gap, as one that a power failure explains or not. */
+        public Gap withPowerCut(boolean isExplained) {
+            return new Gap(kind, file, segment, offset, first, last, isOpenEnded, isExplained);
+        }
+
         public EntryRange entries() {
             return new EntryRange(first, last);
         }

@@ -82,11 +82,25 @@ final class JournalScan {
         SegmentScan.First first = files.isEmpty() ? null : starts.first(files.get(0));
         for (int i = 0; i < files.size() && damage == null && unfinished == null; i++) {
             SegmentScan.First next = i + 1 < files.size() ? starts.first(files.get(i + 1)) : null;
-            if (accept(files.get(i), first, next == null)) {
+            if (!isCoveredDamage(i, first) && accept(files.get(i), first, next == null)) {
                 check(files.get(i), first.start(), next);
             }
             first = next;
         }
+    }
+
+    /** A segment that has lost its first record counts as missing. */
+    private boolean isCoveredDamage(int place, SegmentScan.First first) throws IOException {
+        if (first.start() != null || first.isNewer() || coveredIndex == 0) {
+            return false;
+        }
+        for (Path later : files.subList(place + 1, files.size())) {
+            SegmentStart start = starts.first(later).start();
+            if (start != null) {
+                return start.firstIndex() <= coveredIndex + 1;
+            }
+        }
+        return false;
     }
 
     /** Whether the file begins as the next segment must; otherwise records the reason. */
@@ -106,10 +120,10 @@ final class JournalScan {
         }
         if (first.isUnfinished() && isNewest) {
             unfinished = file;
-        } else if (first.isNothing() && segments.isEmpty()) {
+        } else if (first.isForeign() && segments.isEmpty()) {
             throw holdsNothing(file);
         } else {
-            recordDamage(Damage.Kind.CHECKSUM, file, first.found().newestIndexAfter());
+            recordDamage(first.damage(), file, first.found().newestIndexAfter());
         }
         return false;
     }
@@ -167,6 +181,7 @@ final class JournalScan {
             case STOPPED -> recordDamage(Damage.Kind.ORDER, file, records.refusedIndex);
             case BROKEN -> recordDamage(Damage.Kind.CHECKSUM, file, found.newestIndexAfter());
             case HOLE -> recordDamage(Damage.Kind.HOLE, file, found.newestIndexAfter());
+            case BAD_BLOCK -> recordDamage(Damage.Kind.BAD_BLOCK, file, found.newestIndexAfter());
             case CLOSED, OPEN, TORN -> {}
         }
     }
@@ -177,7 +192,8 @@ final class JournalScan {
         boolean isTail = file.equals(files.get(files.size() - 1));
         boolean otherBoot =
                 !segments.isEmpty() && !bootId.equals(newestSegment().start().boot().id());
-        boolean afterPowerCut = isTail && otherBoot && !records.isStopped;
+        boolean afterPowerCut =
+                isTail && otherBoot && !records.isStopped && kind != Damage.Kind.BAD_BLOCK;
         long lost = Math.max(Math.max(newestIndexAfter, newestAfter(file)), good);
         damaged = file;
         damage = new Damage(kind, JournalDirectory.storedFile(file), good, lost, afterPowerCut);

@@ -1,8 +1,6 @@
 package org.jpmxcfs.log.chronicle;
 
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -19,6 +17,7 @@ import java.util.function.LongFunction;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.FileTree;
 
@@ -134,7 +133,7 @@ final class Repair {
      * Writes a damaged or missing segment again: its intact records, with substitutes for entries.
      */
     static final class SegmentCopy {
-        private final OutputStream out;
+        private final PlainAppender out;
         private final List<EntryRange> replaced;
         private final LongFunction<Entry> substitutes;
         private final RecordCodec codec = new RecordCodec();
@@ -143,7 +142,7 @@ final class Repair {
         private long lastIndex; // entries up to this one are written or skipped
 
         private SegmentCopy(
-                OutputStream out, List<EntryRange> replaced, LongFunction<Entry> substitutes) {
+                PlainAppender out, List<EntryRange> replaced, LongFunction<Entry> substitutes) {
             this.out = out;
             this.replaced = replaced;
             this.substitutes = substitutes;
@@ -164,13 +163,14 @@ final class Repair {
                 throws IOException {
             Files.deleteIfExists(target);
             Files.createFile(target, FileTree.OWNER_FILE);
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(target))) {
+            try (PlainAppender out = new PlainAppender(target, JournalDirectory.ROLL_CYCLE)) {
                 new SegmentCopy(out, replaced, substitutes).copy(segment, end);
+                out.appendEnd();
             } catch (IOException e) {
                 Files.delete(target); // it may have filled the disk
                 throw e;
             }
-            SegmentFile.close(target, Files.size(target));
+            DurableFiles.sync(target);
         }
 
         /** Writes a segment that has no file yet, with nothing but its first record. */
@@ -185,7 +185,7 @@ final class Repair {
 
         private void copy(Segment segment, long end) throws IOException {
             lastIndex = segment.start().firstIndex() - 1;
-            put(frame, codec.encodeStart(segment.start(), frame));
+            out.append(frame, codec.encodeStart(segment.start(), frame));
             if (segment.exists()) {
                 new SegmentWalk(0).read(segment, 0, record -> copyRecord(record, end));
             }
@@ -197,7 +197,7 @@ final class Repair {
             if (index < end && RecordCodec.kind(record) != RecordCodec.STARTED) {
                 substituteUpTo(index);
                 if (!RecordCodec.isEntry(record) || lastIndex < index) {
-                    put(record, record.limit());
+                    out.append(record, record.limit());
                 }
                 lastIndex = index;
             }
@@ -207,17 +207,10 @@ final class Repair {
             for (EntryRange range : replaced) {
                 long last = Math.min(index, range.last());
                 for (long next = Math.max(lastIndex + 1, range.first()); next <= last; next++) {
-                    put(frame, codec.encodeEntry(substitutes.apply(next), frame));
+                    out.append(frame, codec.encodeEntry(substitutes.apply(next), frame));
                     lastIndex = next;
                 }
             }
-        }
-
-        /** Writes a record as a document; {@link SegmentScan} describes the form. */
-        private void put(ByteBuffer record, int length) throws IOException {
-            ByteBuffer document = ByteBuffer.allocate(Integer.BYTES + ((length + 3) & ~3));
-            document.order(ByteOrder.LITTLE_ENDIAN).putInt(length).put(record.slice(0, length));
-            out.write(document.array());
         }
     }
 }

@@ -35,8 +35,6 @@ import org.jpmxcfs.log.chronicle.plain.PlainAppender;
  * and a start finds the records without them.
  */
 final class SegmentFile {
-    // <errno.h>
-
     // <fcntl.h>. The kernel syncs nothing through a descriptor that is only for reading, and
     // reports success.
     private static final int READ_WRITE = 2;
@@ -284,6 +282,7 @@ final class SegmentFile {
 
     /** Ends a file after its last good record, which removes a partly written one. */
     static void close(Path path, long end) throws IOException {
+        PlainAppender.resetIndex(path, JournalDirectory.ROLL_CYCLE);
         try (FileChannel channel = FileChannel.open(path, WRITE)) {
             ByteBuffer mark = ByteBuffer.allocate(JournalDirectory.CLOSE_MARK_BYTES);
             channel.write(mark.order(ByteOrder.LITTLE_ENDIAN).putInt(0, SegmentScan.CLOSE), end);

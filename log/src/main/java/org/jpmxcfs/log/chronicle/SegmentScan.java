@@ -34,6 +34,8 @@ final class SegmentScan implements AutoCloseable {
         BROKEN,
         /** At a position that ends the file, but with intact records after it. */
         HOLE,
+        /** At or before a block that the disk cannot read. */
+        BAD_BLOCK,
         /** The visitor had seen enough. */
         STOPPED
     }
@@ -61,10 +63,12 @@ final class SegmentScan implements AutoCloseable {
     private long offset;
     private boolean isAtFileEnd; // when it was read last; it may have grown since
     private long recordOffset; // of the document of the last record
+    private long recordEnd; // the offset without the documents of Chronicle that follow the record
 
     private SegmentScan(SegmentBytes bytes, long offset) {
         this.bytes = bytes;
         this.offset = offset;
+        this.recordEnd = offset;
         this.readBytes = offset == 0 ? FIRST_READ_BYTES : SMALL_READ_BYTES;
     }
 
@@ -74,6 +78,7 @@ final class SegmentScan implements AutoCloseable {
             return switch (end) {
                 case BROKEN -> Optional.of(Damage.Kind.CHECKSUM);
                 case HOLE -> Optional.of(Damage.Kind.HOLE);
+                case BAD_BLOCK -> Optional.of(Damage.Kind.BAD_BLOCK);
                 case CLOSED, OPEN, TORN, STOPPED -> Optional.empty();
             };
         }
@@ -90,9 +95,19 @@ final class SegmentScan implements AutoCloseable {
             return found.end() != End.STOPPED && found.newestIndexAfter() == Long.MIN_VALUE;
         }
 
+        /** Whether the whole file could be read, and is no segment. */
+        boolean isForeign() {
+            return isNothing() && found.end() != End.BAD_BLOCK;
+        }
+
+        /** Why there is no start. */
+        Damage.Kind damage() {
+            return found.end() == End.BAD_BLOCK ? Damage.Kind.BAD_BLOCK : Damage.Kind.CHECKSUM;
+        }
+
         /** Whether a writer may have ended before it finished the first record. */
         boolean isUnfinished() {
-            return isNothing() && found.end() != End.BROKEN;
+            return isNothing() && found.damage().isEmpty();
         }
     }
 
@@ -101,7 +116,12 @@ final class SegmentScan implements AutoCloseable {
         try (SegmentScan scan = open(file, 0)) {
             ByteBuffer record = scan.next();
             if (record == null) {
-                return new First(scan.end(), false, null);
+                Found found = scan.end();
+                // Chronicle's header precedes the first record, and is not needed to read it.
+                record = scan.skipDamage() ? scan.next() : null;
+                if (record == null || RecordCodec.kind(record) != RecordCodec.STARTED) {
+                    return new First(found, false, null);
+                }
             }
             boolean isNewer = RecordCodec.isNewer(record);
             return new First(
@@ -172,6 +192,7 @@ final class SegmentScan implements AutoCloseable {
             recordOffset = offset;
             offset += WORD_BYTES + ((length + 3) & ~3);
             if (isRecord) {
+                recordEnd = offset;
                 return record;
             }
         }
@@ -242,6 +263,19 @@ final class SegmentScan implements AutoCloseable {
 
     /** Finds out why there is no next record, and whether intact records follow. */
     Found end() throws IOException {
+        // Chronicle's documents have no checksum, so a wrong length leads past intact records.
+        long passed = recordEnd < offset ? nextIntact(recordEnd) : -1;
+        Found found =
+                passed >= 0 && passed < offset
+                        ? new Found(End.BROKEN, recordEnd, newestIndexAfter(recordEnd))
+                        : endAtOffset();
+        boolean isCutShort = found.damage().isPresent() || isAtFileEnd;
+        return isCutShort && bytes.hasBadBlock()
+                ? new Found(End.BAD_BLOCK, found.offset(), found.newestIndexAfter())
+                : found;
+    }
+
+    private Found endAtOffset() throws IOException {
         if (isAtFileEnd || !load(offset, WORD_BYTES)) {
             return new Found(End.OPEN, offset, Long.MIN_VALUE);
         }
@@ -288,10 +322,11 @@ final class SegmentScan implements AutoCloseable {
 
     /** Moves to the first intact document after damage; false if there is none. */
     boolean skipDamage() throws IOException {
-        for (long at = nextIntact(offset + 2 * WORD_BYTES); at >= 0; at = nextIntact(at + 1)) {
+        for (long at = nextIntact(recordEnd + 2 * WORD_BYTES); at >= 0; at = nextIntact(at + 1)) {
             int length = intactLength(at);
             if (load(at - WORD_BYTES, WORD_BYTES) && wordAt(at - WORD_BYTES) == length) {
                 offset = at - WORD_BYTES;
+                recordEnd = offset;
                 return true;
             }
         }

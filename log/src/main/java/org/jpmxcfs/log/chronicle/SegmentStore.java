@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.JournalException.Reason;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.chronicle.CompressedSegment.Block;
 import org.jpmxcfs.log.model.Entry;
@@ -234,11 +235,22 @@ final class SegmentStore implements SegmentReader.Source {
         Rewriter rewriter = new Rewriter(edit);
         SegmentTable segments = table;
         List<Segment> all = segments.all();
+        JournalException damage = null;
         for (int i = segments.endedBefore(sinceMillis); i + 1 < all.size(); i++) {
             Segment segment = all.get(i);
-            if (!writeAgain(segment, () -> rewrite(segment, rewriter, pace))) {
-                return false;
+            try {
+                if (!writeAgain(segment, () -> rewrite(segment, rewriter, pace))) {
+                    return false;
+                }
+            } catch (JournalException e) {
+                if (e.reason() != Reason.DAMAGED) {
+                    throw e;
+                }
+                damage = e;
             }
+        }
+        if (damage != null) {
+            throw damage;
         }
         return true;
     }
@@ -364,7 +376,10 @@ final class SegmentStore implements SegmentReader.Source {
                                 return true;
                             });
             if (found.end() != SegmentScan.End.CLOSED) {
-                throw new IOException("the journal segment is damaged at byte " + found.offset());
+                throw new JournalException(
+                        Reason.DAMAGED,
+                        "%s is damaged at byte %d; run 'jpmxcfs journal verify'"
+                                .formatted(JournalDirectory.storedFile(segment), found.offset()));
             }
             return isAny[0];
         }

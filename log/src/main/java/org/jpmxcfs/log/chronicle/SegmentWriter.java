@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class SegmentWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ChronicleJournal.class);
 
+    /** Lets tests run the appender of ZFS and btrfs on any file system. */
+    static final String PLAIN_PROPERTY = "jpmxcfs.journal.plain";
+
     /** For Chronicle's data after each record: two index pages of 16 KiB, the closing mark. */
     private static final long SLACK_BYTES = 40 << 10;
 
@@ -66,7 +69,7 @@ final class SegmentWriter {
 
     SegmentWriter(Path directory, int cycle) {
         this.directory = directory;
-        this.isPlain = DiskSpace.isCopyOnWrite(directory);
+        this.isPlain = Boolean.getBoolean(PLAIN_PROPERTY) || DiskSpace.isCopyOnWrite(directory);
         this.clock = new AtomicLong(JournalDirectory.timeOf(cycle));
         this.queueDirectory = directory.resolve(JournalDirectory.QUEUE);
         this.reserve = new DiskReserve(queueDirectory);

@@ -46,6 +46,11 @@ public final class DiskSpace {
         return COPY_ON_WRITE.contains(fileSystem(directory));
     }
 
+    /** Whether a directory may have a quota that the figures of free space do not show. */
+    public static boolean hidesQuota(Path directory) {
+        return fileSystem(directory).equals("btrfs");
+    }
+
     /**
      * The type of a directory's file system; empty if unknown, as for the root of a chroot. Of two
      * mounts at one place, the JDK's {@code FileStore} would name the hidden one.

@@ -50,6 +50,11 @@ final class ChildWriter implements AutoCloseable {
             command.addAll(List.of("--add-opens", "java.base/" + opened + "=ALL-UNNAMED"));
         }
         command.addAll(List.of("--add-exports", "java.base/jdk.internal.ref=ALL-UNNAMED"));
+        command.add(
+                "-D%s=%b"
+                        .formatted(
+                                SegmentWriter.PLAIN_PROPERTY,
+                                Boolean.getBoolean(SegmentWriter.PLAIN_PROPERTY)));
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp"));
         command.add(System.getProperty("java.class.path"));
         command.add(main.getName());

@@ -17,6 +17,7 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Limits;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -346,6 +347,7 @@ class ChronicleJournalTest {
     }
 
     @Test
+    @Tag("mapped")
     void shouldTellTheSpaceThatItsFilesTake() throws Exception {
         try (ChronicleJournal journal = open()) {
             // given

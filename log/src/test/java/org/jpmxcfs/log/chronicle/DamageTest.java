@@ -75,6 +75,7 @@ class DamageTest {
 
     @Test
     @Tag("slow")
+    @Tag("mapped")
     void shouldNeverGiveOutAWrongEntryWhateverBitOfTheFileFlips() throws Exception {
         // given
         List<Entry> entries = write(1);

@@ -20,6 +20,7 @@ import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("mapped")
     void shouldStayInItsSegmentWhenThereIsNoSpaceForANewOne() throws Exception {
         List<Entry> entries = new ArrayList<>();
         try (ChronicleJournal journal = open()) {
@@ -201,6 +203,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("mapped")
     void shouldReportTheErrorOfANativeCall() throws Exception {
         // given: a channel that cannot write, so that only fallocate(2) finds the disk full
         Path file = Files.createFile(disk.resolve("file"));

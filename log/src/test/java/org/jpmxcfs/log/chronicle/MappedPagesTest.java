@@ -25,6 +25,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class MappedPagesTest {
     }
 
     @Test
+    @Tag("mapped")
     void shouldDisableReadaheadForEachChunkOfEachSegment() throws IOException {
         Assumptions.assumeFalse(
                 DiskSpace.isCopyOnWrite(directory), "segments are not mapped on this file system");

@@ -1,7 +1,7 @@
 package org.jpmxcfs.log.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,7 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
-import org.jpmxcfs.log.JournalException;
+import java.util.List;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,7 +65,13 @@ class SegmentStartsTest {
         Files.write(segment, new byte[(int) Files.size(segment) + 1]);
 
         // when, then
-        assertThrows(JournalException.class, () -> open(last).close());
+        try (ChronicleJournal journal = open(last)) {
+            List<Path> files = journal.stat().segments().stream().map(SegmentStat::file).toList();
+            assertTrue(
+                    files.contains(
+                            JournalDirectory.compressed(JournalDirectory.list(directory).get(4))));
+            assertFalse(files.contains(segment));
+        }
     }
 
     @Test

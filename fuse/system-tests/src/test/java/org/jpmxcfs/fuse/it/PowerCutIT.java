@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The disk loses its power under load: what was promised is there afterwards. */
 class PowerCutIT {
-    private static final int CUTS = Integer.getInteger("power.cuts", 5);
+    private static final int CUTS = Integer.getInteger("power.cuts", 6);
     private static final long DISK_BYTES = 320L << 20;
     private static final int CLIENTS = 3;
     private static final long LOAD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_500);
@@ -91,6 +91,9 @@ class PowerCutIT {
             daemon.killForeground();
             disk.regainPower();
             long mountedMillis = millisSince(startNanos);
+            // After two cuts each, Chronicle's appender and that of ZFS and btrfs take turns.
+            daemon.setEnvironment(
+                    "JPMXCFS_JAVA_OPTS", "-Djpmxcfs.journal.plain=" + (cut / 2 % 2 == 1));
             boot(always ? "batch" : "always");
             long bootedMillis = millisSince(startNanos);
             // then

@@ -6,6 +6,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Arrays;
 import net.openhft.chronicle.queue.RollCycle;
 import net.openhft.chronicle.wire.Wires;
 
@@ -33,6 +34,23 @@ public final class PlainAppender implements Closeable {
             throw e;
         }
         position = header.length;
+    }
+
+    /**
+     * Empties the index of a queue file, which may name documents that a crash or a truncation has
+     * removed. A file that begins otherwise stays as it is.
+     */
+    public static void resetIndex(Path path, RollCycle cycle) throws IOException {
+        byte[] header = QueueHeader.of(cycle);
+        byte[] start = new byte[header.length];
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            if (file.read(start) == start.length
+                    && QueueHeader.hasLayoutOf(header, start)
+                    && !Arrays.equals(header, start)) {
+                file.seek(0);
+                file.write(header);
+            }
+        }
     }
 
     /** The end of the last document. */

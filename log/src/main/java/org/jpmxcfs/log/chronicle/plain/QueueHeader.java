@@ -1,6 +1,8 @@
 package org.jpmxcfs.log.chronicle.plain;
 
+import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.RollCycle;
 import net.openhft.chronicle.wire.BinaryWire;
@@ -13,20 +15,40 @@ import net.openhft.chronicle.wire.Wires;
  */
 final class QueueHeader {
     /** Where the index begins, right after the header. */
-    private static final long INDEX_OFFSET = 200;
+    private static final int INDEX_OFFSET = 200;
 
     private static final int DATA_FORMAT = 1;
 
     private QueueHeader() {}
 
     static byte[] of(RollCycle cycle) {
+        return of(cycle, of(cycle, 0).length);
+    }
+
+    /**
+     * Whether the first bytes of a file are two documents of the same sizes as those of a header.
+     */
+    static boolean hasLayoutOf(byte[] header, byte[] start) {
+        return IntStream.of(0, INDEX_OFFSET)
+                .allMatch(
+                        at ->
+                                Arrays.equals(
+                                        header,
+                                        at,
+                                        at + Integer.BYTES,
+                                        start,
+                                        at,
+                                        at + Integer.BYTES));
+    }
+
+    private static byte[] of(RollCycle cycle, long writePosition) {
         WireOut wire = new BinaryWire(Bytes.allocateElasticOnHeap());
         writeDocument(
                 wire,
                 out ->
                         out.writeEventName("header")
                                 .typePrefix("SCQStore")
-                                .marshallable(store -> writeStore(store, cycle)));
+                                .marshallable(store -> writeStore(store, cycle, writePosition)));
         writeDocument(
                 wire,
                 out -> out.writeEventName("index2index").int64array(cycle.defaultIndexCount()));
@@ -43,8 +65,13 @@ final class QueueHeader {
         bytes.write(new byte[-length & 3]);
     }
 
-    private static void writeStore(WireOut out, RollCycle cycle) {
+    /**
+     * Chronicle takes a file with the write position 0 for empty. Without a sequence number beside
+     * the position, it counts the documents.
+     */
+    private static void writeStore(WireOut out, RollCycle cycle, long writePosition) {
         out.write("writePosition").int64array(2);
+        out.bytes().writeLong(out.bytes().writePosition() - 2 * Long.BYTES, writePosition);
         out.write("indexing")
                 .typePrefix("SCQSIndexing")
                 .marshallable(indexing -> writeIndexing(indexing, cycle));

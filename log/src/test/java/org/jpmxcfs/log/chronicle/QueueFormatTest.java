@@ -1,0 +1,136 @@
+package org.jpmxcfs.log.chronicle;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import net.openhft.chronicle.bytes.Bytes;
+import net.openhft.chronicle.queue.ExcerptTailer;
+import net.openhft.chronicle.queue.TailerDirection;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
+import org.jpmxcfs.log.model.Entry;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Chronicle's reader reads each uncompressed segment in both directions, whoever wrote it. */
+class QueueFormatTest {
+    private static final int ENTRY_COUNT = 600;
+
+    @TempDir private Path temp;
+    private JournalConfig config;
+    private List<Entry> entries;
+    private Path segment;
+
+    @BeforeEach
+    void write() throws IOException {
+        config = JournalConfig.of(temp.resolve("journal"), "boot-1");
+        try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
+            entries = Samples.append(journal, ENTRY_COUNT);
+        }
+        segment = JournalDirectory.list(config.directory()).get(0);
+    }
+
+    @Test
+    void shouldReadASegmentBeforeAndAfterTheNextStart() throws IOException {
+        assertChronicleReadsAll();
+
+        ChronicleJournal.open(config, new ManualClock()).close();
+
+        assertChronicleReadsAll();
+    }
+
+    @Test
+    void shouldReadASegmentThatARepairHasCut() throws IOException {
+        overwrite(offsetOfEntry(ENTRY_COUNT / 2), new byte[64]);
+
+        assertFalse(ChronicleJournal.repair(config, new ManualClock()).isEmpty());
+
+        assertChronicleReadsAll();
+    }
+
+    @Test
+    void shouldKeepAllRecordsAfterADamagedHeader() throws IOException {
+        overwrite(0, new byte[4 << 10]);
+
+        assertRepairedWithoutLoss();
+    }
+
+    @Test
+    void shouldKeepAllRecordsThatAWrongLengthInTheHeaderLeadsPast() throws IOException {
+        overwrite(2, new byte[] {1}); // 64 KiB more
+
+        assertRepairedWithoutLoss();
+    }
+
+    private void assertRepairedWithoutLoss() throws IOException {
+        JournalFiles files = JournalFiles.in(config.directory(), List.of());
+        List<Gap> gaps = files.check(config, 0, index -> {}).gaps();
+        assertEquals(List.of(false), gaps.stream().map(Gap::hasEntries).toList());
+
+        files.fill(gaps, List.of(), index -> entries.get(0), Instant.EPOCH);
+
+        assertChronicleReadsAll();
+        try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    private long offsetOfEntry(long index) throws IOException {
+        return SegmentScan.walk(segment, (offset, record) -> RecordCodec.index(record) < index)
+                .offset();
+    }
+
+    private void overwrite(long offset, byte[] bytes) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.seek(offset);
+            file.write(bytes);
+        }
+    }
+
+    private void assertChronicleReadsAll() throws IOException {
+        List<Long> indexes = new ArrayList<>();
+        SegmentScan.walk(segment, (offset, record) -> indexes.add(RecordCodec.index(record)));
+        Path directory = Files.createTempDirectory(temp, "queue");
+        Files.copy(segment, directory.resolve(segment.getFileName()));
+        try (SingleChronicleQueue queue =
+                        SingleChronicleQueueBuilder.binary(directory)
+                                .rollCycle(JournalDirectory.ROLL_CYCLE)
+                                .build();
+                ExcerptTailer forward = queue.createTailer();
+                ExcerptTailer backward = queue.createTailer()) {
+            assertEquals(indexes, read(forward));
+            assertEquals(
+                    indexes.size() - 1,
+                    JournalDirectory.ROLL_CYCLE.toSequenceNumber(queue.lastIndex()));
+            Collections.reverse(indexes);
+            assertEquals(indexes, read(backward.direction(TailerDirection.BACKWARD).toEnd()));
+        }
+    }
+
+    private static List<Long> read(ExcerptTailer tailer) {
+        List<Long> indexes = new ArrayList<>();
+        Bytes<ByteBuffer> document = Bytes.elasticByteBuffer(RecordCodec.RECORD_BYTES_MAX);
+        try {
+            while (tailer.readBytes(document.clear())) {
+                indexes.add(
+                        RecordCodec.index(
+                                document.underlyingObject().order(ByteOrder.LITTLE_ENDIAN)));
+            }
+        } finally {
+            document.releaseLast();
+        }
+        return indexes;
+    }
+}
