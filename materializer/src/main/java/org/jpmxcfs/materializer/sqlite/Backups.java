@@ -117,8 +117,13 @@ public final class Backups {
                 discard(DatabaseFiles.beside(kept, ".part"));
             }
         }
-        DatabaseFiles.copyAlone(database, kept);
+        copyReadable(database, kept);
         return kept;
+    }
+
+    /** Copies one file to a new one of mode 0600. A bad block becomes a block of wrong bytes. */
+    public static void copyReadable(Path source, Path target) throws StoreException {
+        DatabaseFiles.copyReadable(source, target);
     }
 
     /** The command, in quotes, that imports the tree of one database into another. */

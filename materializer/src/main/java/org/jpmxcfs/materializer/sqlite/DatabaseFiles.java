@@ -2,6 +2,9 @@ package org.jpmxcfs.materializer.sqlite;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +26,8 @@ final class DatabaseFiles {
     private static final byte[] SIGNATURE = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
     private static final Set<PosixFilePermission> PRIVATE =
             PosixFilePermissions.fromString("rw-------");
+
+    private static final int BLOCK_BYTES = 4 << 10;
 
     /** Endings of the files beside a database, in the order in which they may go away. */
     private static final List<String> COMPANIONS = List.of("-shm", "-wal");
@@ -57,18 +63,18 @@ final class DatabaseFiles {
         if (!Files.isRegularFile(file)) {
             return Shape.OTHER;
         }
-        byte[] start =
-                run(
-                        file,
-                        () -> {
-                            try (InputStream in = Files.newInputStream(file)) {
-                                return in.readNBytes(SIGNATURE.length);
-                            }
-                        });
-        if (start.length == 0) {
-            return Shape.EMPTY;
+        return run(file, () -> SystemError.unlessBadBlock(file, () -> shapeOfStart(file)))
+                .orElse(Shape.OTHER);
+    }
+
+    private static Shape shapeOfStart(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] start = in.readNBytes(SIGNATURE.length);
+            if (start.length == 0) {
+                return Shape.EMPTY;
+            }
+            return Arrays.equals(start, SIGNATURE) ? Shape.DATABASE : Shape.OTHER;
         }
-        return Arrays.equals(start, SIGNATURE) ? Shape.DATABASE : Shape.OTHER;
     }
 
     static void requireDatabase(Path file) throws StoreException {
@@ -128,6 +134,37 @@ final class DatabaseFiles {
         createPrivate(target);
         run(target, () -> Files.copy(source, target, StandardCopyOption.REPLACE_EXISTING));
         makePrivate(target);
+    }
+
+    /** See {@link Backups#copyReadable}. */
+    static void copyReadable(Path source, Path target) throws StoreException {
+        run(
+                source,
+                () -> {
+                    Files.createFile(target, PosixFilePermissions.asFileAttribute(PRIVATE));
+                    try (FileChannel from = FileChannel.open(source);
+                            OutputStream to = Files.newOutputStream(target)) {
+                        long size = from.size();
+                        for (long at = 0; at < size; at += BLOCK_BYTES) {
+                            to.write(
+                                    block(
+                                            source,
+                                            from,
+                                            at,
+                                            (int) Math.min(BLOCK_BYTES, size - at)));
+                        }
+                    }
+                    return target;
+                });
+    }
+
+    private static byte[] block(Path file, FileChannel channel, long at, int length)
+            throws IOException {
+        ByteBuffer block = ByteBuffer.allocate(length);
+        if (SystemError.unlessBadBlock(file, () -> channel.read(block, at)).isEmpty()) {
+            Arrays.fill(block.array(), (byte) -1); // no page of a database begins so
+        }
+        return block.array();
     }
 
     /**

@@ -73,6 +73,11 @@ public final class StoreException extends IOException {
                 && sqlite.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ) {
             return damaged(file, "the file is truncated", cause);
         }
+        if (cause instanceof SQLiteException sqlite
+                && sqlite.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_CORRUPTFS
+                && !SystemError.isDiskFailing(file)) {
+            return damaged(file, "the disk cannot read a block of it or of its log", cause);
+        }
         SQLiteErrorCode code = primaryCode(cause);
         return switch (code) {
             case SQLITE_FULL -> full(file, cause);
@@ -146,7 +151,7 @@ public final class StoreException extends IOException {
     static StoreException notADatabase(Path file) {
         return new StoreException(
                 Reason.DAMAGED,
-                file + " is not an SQLite database (it has no SQLite header)",
+                file + " is not an SQLite database (it has no SQLite header that can be read)",
                 "move it away, or restore it with 'jpmxcfs db import FILE' from a backup",
                 null);
     }

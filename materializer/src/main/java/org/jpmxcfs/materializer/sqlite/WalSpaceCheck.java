@@ -33,6 +33,10 @@ final class WalSpaceCheck {
 
     private static final int MEMORY_PAGE_BYTES = 4096;
 
+    private record Disk(Path directory, long totalBytes, boolean hidesQuota) {}
+
+    private static volatile Disk lastDisk; // null before the first check
+
     private WalSpaceCheck() {}
 
     /**
@@ -96,7 +100,20 @@ final class WalSpaceCheck {
     }
 
     private static boolean hasPlenty(Path directory) {
-        return directory.toFile().getUsableSpace() >= PLENTY_BYTES;
+        return directory.toFile().getUsableSpace() >= PLENTY_BYTES && !hidesQuota(directory);
+    }
+
+    /** Each commit asks, so the table of mounts is read only for another directory or disk. */
+    private static boolean hidesQuota(Path directory) {
+        long totalBytes = directory.toFile().getTotalSpace();
+        Disk disk = lastDisk;
+        if (disk == null
+                || !disk.directory().equals(directory)
+                || disk.totalBytes() != totalBytes) {
+            disk = new Disk(directory, totalBytes, DiskSpace.hidesQuota(directory));
+            lastDisk = disk;
+        }
+        return disk.hidesQuota();
     }
 
     /** Tries it out, because btrfs calls space free that it has promised to unwritten pages. */

@@ -16,7 +16,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.junit.jupiter.api.Test;
 
-/** A request that is sent again is applied once. DESIGN, rule 5. */
+/** A request that is sent again is applied once. */
 class RequestLedgerTest {
     private static final Mutation CREATE = new Mutation.Create(Location.of("f"));
     private static final Mutation APPEND =
