@@ -15,12 +15,16 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds the index of a journal, part by part. It runs in the background; until a part exists,
  * readers use the entries themselves. One thread.
  */
 public final class HistoryIndexer {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryIndexer.class);
+
     /**
      * The entries that make a part worthwhile; it has up to twice as many. Without it, a command
      * needs a tenth of a second to read them.
@@ -118,6 +122,7 @@ public final class HistoryIndexer {
     private void dropDamaged(UUID journalId) throws IOException {
         for (Path file : HistoryIndex.files(directory, HistoryIndex.PARTS)) {
             if (!HistoryIndex.parts(file, journalId).stream().allMatch(IndexPart::isIntact)) {
+                LOG.warn("{} is damaged; the history's index is built again from there", file);
                 deleteIf(index -> index >= HistoryIndex.lastIndexOf(file));
                 return;
             }
@@ -226,10 +231,12 @@ public final class HistoryIndexer {
         byte[] bytes = part.toBytes();
         boolean isJoined =
                 Files.exists(previous) && Files.size(previous) + bytes.length <= fileBytesMax;
-        if (isJoined) {
-            IndexPart.open(previous, journalId)
-                    .forEach(earlier -> parts.writeBytes(earlier.toBytes()));
+        List<IndexPart> earlier = isJoined ? IndexPart.open(previous, journalId) : List.of();
+        if (!earlier.stream().allMatch(IndexPart::isIntact)) {
+            dropDamaged(journalId);
+            return;
         }
+        earlier.forEach(one -> parts.writeBytes(one.toBytes()));
         parts.writeBytes(bytes);
         // The state first, because a part without a state is useless.
         long last = part.lastIndex();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -85,12 +86,16 @@ final class IndexPart {
 
     private static final int FILTER_BITS_A_NAME = 32;
 
+    private static final int READ_BYTES = 64 << 10;
+
     private final ByteBuffer bytes;
+    private final Mapping mapping; // null for a part in memory
     private final long firstIndex;
     private final long lastIndex;
     private final int nameCount;
     private final int placesAt; // of the names, by number
-    private List<Author> authors; // null until the part was checked
+    private boolean isChecked;
+    private List<Author> authors; // null unless the part was found intact
     private final List<Author> omittedAuthors = new ArrayList<>();
     private final Map<String, List<LocatedChange>> lookedUp = new HashMap<>(); // by name
     private int searchCount;
@@ -99,12 +104,45 @@ final class IndexPart {
     /** A change with what is needed to read its content. */
     record LocatedChange(PathChange change, RecordPosition place, boolean isWhole) {}
 
-    private IndexPart(ByteBuffer bytes) {
-        this(bytes, bytes.getLong(RANGE_AT), bytes.getLong(RANGE_AT + Long.BYTES));
+    /** Where mapped bytes are stored. */
+    private record Mapping(Path file, long offset) {
+        /** A bad block fails a read, but ends the process if it is reached through the mapping. */
+        boolean isReadable(int length) {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                return isReadable(channel, length);
+            } catch (NoSuchFileException joined) {
+                return true; // the indexer has just read it into a larger file
+            } catch (IOException e) {
+                return false;
+            }
+        }
+
+        boolean isReadable(FileChannel channel, int length) {
+            ByteBuffer piece = ByteBuffer.allocate(Math.min(length, READ_BYTES));
+            try {
+                int count = 0;
+                for (int done = 0; done < length && count >= 0; done += count) {
+                    piece.clear().limit(Math.min(length - done, piece.capacity()));
+                    count = channel.read(piece, offset + done);
+                }
+                return true;
+            } catch (IOException e) {
+                return false;
+            }
+        }
     }
 
-    private IndexPart(ByteBuffer bytes, long firstIndex, long lastIndex) {
+    private IndexPart(ByteBuffer bytes) {
+        this(bytes, null);
+    }
+
+    private IndexPart(ByteBuffer bytes, Mapping mapping) {
+        this(bytes, mapping, bytes.getLong(RANGE_AT), bytes.getLong(RANGE_AT + Long.BYTES));
+    }
+
+    private IndexPart(ByteBuffer bytes, Mapping mapping, long firstIndex, long lastIndex) {
         this.bytes = bytes;
+        this.mapping = mapping;
         this.firstIndex = firstIndex;
         this.lastIndex = lastIndex;
         this.nameCount = bytes.getInt(NAME_COUNT_AT);
@@ -116,7 +154,12 @@ final class IndexPart {
      * parts must not ask all of them.
      */
     boolean isIntact() {
-        if (authors == null && bytes.getInt(Integer.BYTES) == checksum(bytes)) {
+        if (isChecked) {
+            return authors != null;
+        }
+        isChecked = true;
+        if ((mapping == null || mapping.isReadable(bytes.limit()))
+                && bytes.getInt(Integer.BYTES) == checksum(bytes)) {
             authors = new ArrayList<>(List.of(Author.UNKNOWN));
             ByteBuffer in = bytes.duplicate().position(bytes.getInt(AUTHORS_AT));
             while (in.position() < bytes.getInt(OMITTED_AT)) {
@@ -145,6 +188,10 @@ final class IndexPart {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             ByteBuffer all = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
             while (all.remaining() >= HEADER_BYTES) {
+                Mapping mapping = new Mapping(file, all.position());
+                if (!mapping.isReadable(channel, HEADER_BYTES)) {
+                    break;
+                }
                 ByteBuffer rest = all.slice().order(ByteOrder.LITTLE_ENDIAN);
                 int length = rest.getInt(LENGTH_AT);
                 boolean isOurs =
@@ -156,7 +203,9 @@ final class IndexPart {
                 if (!isOurs || length < HEADER_BYTES || length > rest.limit()) {
                     break;
                 }
-                parts.add(new IndexPart(rest.slice(0, length).order(ByteOrder.LITTLE_ENDIAN)));
+                parts.add(
+                        new IndexPart(
+                                rest.slice(0, length).order(ByteOrder.LITTLE_ENDIAN), mapping));
                 all.position(all.position() + length);
             }
         }
@@ -187,7 +236,8 @@ final class IndexPart {
     IndexPart limitedTo(long first, long last) {
         return first <= firstIndex && last >= lastIndex
                 ? this
-                : new IndexPart(bytes, Math.max(first, firstIndex), Math.min(last, lastIndex));
+                : new IndexPart(
+                        bytes, mapping, Math.max(first, firstIndex), Math.min(last, lastIndex));
     }
 
     RecordPosition end() {
