@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathFactory;
+import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.UndoneChanges;
@@ -40,6 +41,7 @@ import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.history.view.ViewKeeper;
 import org.jpmxcfs.fuse.proxmox.Typos;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.junit.jupiter.api.Tag;
@@ -246,6 +248,23 @@ class ArchitectureTest {
                         access -> isIn(access.getTargetOwner(), "fuse.history.legacy"),
                         "fuse.history.legacy"),
                 "new code asks the view");
+    }
+
+    /** The others work on the files themselves: they recover, verify, rewrite or copy them. */
+    @Test
+    void shouldLetOnlyOneReaderOpenTheStoredHistory() {
+        Predicate<JavaAccess<?>> opens =
+                calls(ReadOnlyJournal.class, "open").or(calls(OpenArchive.class, "of|toReplay"));
+        assertEquals(
+                Set.of(
+                        "AuditCommand",
+                        "MovedHistory",
+                        "NodeFiles",
+                        "RedactionRun",
+                        "StoppedNode",
+                        "StoredHistory"),
+                usersOf(opens.and(access -> isIn(access.getOriginOwner(), "fuse")), "fuse.archive"),
+                "read through StoredHistory");
     }
 
     /** Everybody else gets values from a {@code HistoryReader}, or the view from one of these. */

@@ -18,7 +18,6 @@ import java.util.zip.GZIPOutputStream;
 import org.jpmxcfs.bench.LongHistory;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
-import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -157,7 +156,7 @@ public final class YearsBenchmark implements Callable<Integer> {
                     "archived with %d s of processor time and %d MiB at most",
                     ProcessUsage.time(daemon.process()).toSeconds(), daemon.peakMebibytes());
         }
-        Path records = OpenArchive.recordsIn(data.journal());
+        Path records = data.archive().records();
         printSize("archive", compressedBytesOf(records));
         printSize("its index", bytesOf(HistoryIndex.in(records)));
     }
@@ -166,7 +165,8 @@ public final class YearsBenchmark implements Callable<Integer> {
     private boolean isArchived(long lastIndex) {
         try (OpenPast past = OpenPast.following(data)) {
             return past.timeline().isArchived(0)
-                    && past.archive().orElseThrow().entries().lastIndex() > lastIndex - (64 << 10);
+                    && past.stored().archive().orElseThrow().entries().lastIndex()
+                            > lastIndex - (64 << 10);
         } catch (IOException changing) {
             return false;
         }

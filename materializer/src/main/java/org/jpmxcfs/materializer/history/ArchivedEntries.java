@@ -1,9 +1,12 @@
 package org.jpmxcfs.materializer.history;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
@@ -13,6 +16,9 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.materializer.archive.WholeTree;
+import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /**
@@ -21,7 +27,12 @@ import org.jpmxcfs.materializer.tree.Tree;
  *
  * <p>An archive is an ordinary journal, whose entries are called <i>records</i> here. The record of
  * a kept entry has the entry's index as its term. The records of a {@link Skip} precede it and have
- * the term 0: a write to the root with the header, and then the parts. One thread.
+ * the term 0: a write to the root with the header, and then the parts.
+ *
+ * <p>Records are <i>lost</i> if they cannot be read, or if a repair has put {@linkplain #padding
+ * padding} in their place. The entries after them cannot be replayed, so a reader continues at the
+ * next {@link WholeTree}, and gives one transfer for all that lies in between. The base of the
+ * journal serves as the last such tree. One thread.
  */
 public final class ArchivedEntries implements EntrySource {
     private static final long SKIP_TERM = 0;
@@ -30,10 +41,35 @@ public final class ArchivedEntries implements EntrySource {
     /** The offset of a position has the number of its record above these bits. */
     private static final int OFFSET_BITS = 28;
 
+    /**
+     * What a reader does about lost records.
+     *
+     * @param trees oldest first
+     * @param journal that the archive leads into, without an archive of its own. A reader ends at
+     *     records that are lost after its base.
+     * @param onDamage runs when a record cannot be read
+     */
+    public record Fallback(List<WholeTree> trees, Optional<Timeline> journal, Runnable onDamage) {
+        private static final Fallback NONE = new Fallback(List.of(), Optional.empty(), () -> {});
+
+        private long journalBaseIndex() {
+            return journal.map(Timeline::journalBaseIndex).orElse(0L);
+        }
+    }
+
+    /** Why the archive lacks the entries before one. */
+    public enum Lack {
+        NOT_ARCHIVED,
+        DAMAGE
+    }
+
     private final EntrySource records;
+    private final Fallback fallback;
     private final long[] segmentStarts; // numbers of records
+    private final long baseIndex;
     private final long firstIndex;
-    private final long lastIndex;
+    private final long lastArchivedIndex;
+    private final boolean isStartLost;
 
     /**
      * Reads the range of an archive.
@@ -43,7 +79,20 @@ public final class ArchivedEntries implements EntrySource {
      */
     public ArchivedEntries(EntrySource records, JournalStat segments, long baseIndex)
             throws JournalException {
+        this(records, segments, OptionalLong.of(baseIndex), Fallback.NONE);
+    }
+
+    /**
+     * Reads the range of an archive that may be damaged.
+     *
+     * @param base its last entry; empty if it is unusable, so that the archive begins with an empty
+     *     tree and a gap
+     */
+    public ArchivedEntries(
+            EntrySource records, JournalStat segments, OptionalLong base, Fallback fallback)
+            throws JournalException {
         this.records = records;
+        this.fallback = fallback;
         long firstRecord = records.firstIndex();
         long lastRecord = records.lastIndex();
         segmentStarts =
@@ -52,16 +101,39 @@ public final class ArchivedEntries implements EntrySource {
                         .filter(first -> first >= firstRecord && first <= lastRecord)
                         .sorted()
                         .toArray();
-        try (Reader reader = new Reader(firstRecord, null, 0)) {
-            Entry first = reader.next();
-            firstIndex = first == null ? baseIndex + 1 : reader.precedingIndex(first) + 1;
-        }
-        lastIndex = Math.max(baseIndex, newestIndex());
+        baseIndex = base.orElse(0);
+        long precedingIndex = precedingIndex().orElse(baseIndex);
+        isStartLost = base.isEmpty() || precedingIndex > baseIndex;
+        firstIndex = (isStartLost ? baseIndex : precedingIndex) + 1;
+        lastArchivedIndex = Math.max(baseIndex, lastIndexBefore(lastRecord + 1));
     }
 
-    /** A crash may have left the records of a skip without their entry. */
-    private long newestIndex() throws JournalException {
-        long end = records.lastIndex();
+    /** The entry that the first record follows; empty if that cannot be read. */
+    private OptionalLong precedingIndex() throws JournalException {
+        try (JournalReader reader = records.reader(records.firstIndex())) {
+            byte[] header = null;
+            Entry record = reader.next();
+            while (record != null && record.term() == SKIP_TERM && !isPadding(record)) {
+                header = record.mutation() instanceof Mutation.Write write ? write.data() : header;
+                record = reader.next();
+            }
+            if (record == null || isPadding(record)) {
+                return OptionalLong.empty();
+            }
+            return OptionalLong.of(
+                    header == null ? record.term() - 1 : Skip.of(header, List.of()).afterIndex());
+        } catch (JournalException e) {
+            requireDamage(e);
+            return OptionalLong.empty();
+        }
+    }
+
+    /**
+     * The newest entry that can be read before a record; 0 if there is none. A crash may have left
+     * the records of a skip without their entry.
+     */
+    public long lastIndexBefore(long record) throws JournalException {
+        long end = Math.min(record - 1, records.lastIndex());
         for (long count = 1; end >= records.firstIndex(); count *= 2) {
             long start = Math.max(records.firstIndex(), end - count + 1);
             long newest = SKIP_TERM;
@@ -69,6 +141,8 @@ public final class ArchivedEntries implements EntrySource {
                 for (long number = start; number <= end; number++) {
                     newest = Math.max(newest, reader.next().term());
                 }
+            } catch (JournalException e) {
+                requireDamage(e);
             }
             if (newest != SKIP_TERM) {
                 return newest;
@@ -76,6 +150,17 @@ public final class ArchivedEntries implements EntrySource {
             end = start - 1;
         }
         return 0;
+    }
+
+    private static void requireDamage(JournalException failure) throws JournalException {
+        if (failure.reason() != JournalException.Reason.DAMAGED) {
+            throw failure;
+        }
+    }
+
+    /** Whether the base, or the records that follow it, are missing. */
+    public boolean isStartLost() {
+        return isStartLost;
     }
 
     // --- records --------------------------------------------------------------------------------
@@ -95,6 +180,16 @@ public final class ArchivedEntries implements EntrySource {
             all.add(new Entry(number + all.size(), SKIP_TERM, 0, 0, timeMillis, mutation));
         }
         return all;
+    }
+
+    /** What a repair stores in the place of a record that cannot be read. */
+    public static Entry padding(long number) {
+        return new Entry(number, SKIP_TERM, 0, 0, 0, new Mutation.VerificationAsked());
+    }
+
+    public static boolean isPadding(Entry record) {
+        return record.term() == SKIP_TERM
+                && record.mutation() instanceof Mutation.VerificationAsked;
     }
 
     /** The kept entry in a record; empty if the record belongs to a skip. */
@@ -118,7 +213,9 @@ public final class ArchivedEntries implements EntrySource {
     /** The number of the first record that is needed to read the entries from an index on. */
     public long firstRecordFrom(long index) throws JournalException {
         try (Reader reader = reader(index, null)) {
-            return reader.next() == null ? records.lastIndex() + 1 : numberOf(reader.position());
+            return reader.next() == null || reader.position() == null
+                    ? reader.nextRecord
+                    : numberOf(reader.position());
         }
     }
 
@@ -126,8 +223,41 @@ public final class ArchivedEntries implements EntrySource {
     public long firstIndexFrom(long record) throws JournalException {
         try (Reader reader = new Reader(record, null, 0)) {
             Entry first = reader.next();
-            return first == null ? lastIndex + 1 : first.index();
+            return first == null ? lastIndex() + 1 : first.index();
         }
+    }
+
+    /**
+     * The first place from a record on at which a whole tree can be stored: an entry that ends or
+     * precedes any transfer. Empty if there is none before lost records or the end.
+     */
+    public Optional<WholeTree> placeOfTree(Path directory, long fromRecord)
+            throws JournalException {
+        try (JournalReader reader = records.reader(fromRecord)) {
+            Entry record = reader.next();
+            while (record != null && !isPadding(record)) {
+                boolean isPart =
+                        record.mutation() instanceof Transfer
+                                && !(record.mutation() instanceof Transfer.Committed);
+                if (record.term() != SKIP_TERM && !isPart) {
+                    return Optional.of(WholeTree.at(directory, record.index(), record.term()));
+                }
+                record = reader.next();
+            }
+        } catch (JournalException e) {
+            requireDamage(e);
+        }
+        return Optional.empty();
+    }
+
+    /** The nodes that a whole tree holds: all but the status files, which the archive lacks. */
+    public static List<Attributes> nodesOfWholeTree(Tree tree) {
+        return tree.entries().stream()
+                .filter(
+                        node ->
+                                node.isDirectory()
+                                        || !Skip.isEphemeral(tree.pathOf(node.inode()), false))
+                .toList();
     }
 
     private static long numberOf(RecordPosition position) {
@@ -147,14 +277,19 @@ public final class ArchivedEntries implements EntrySource {
         return firstIndex;
     }
 
+    /** The last archived entry, or the journal's base if a gap leads to that. */
     @Override
     public long lastIndex() {
-        return lastIndex;
+        return Math.max(lastArchivedIndex, fallback.journalBaseIndex());
+    }
+
+    public long lastArchivedIndex() {
+        return lastArchivedIndex;
     }
 
     @Override
     public boolean holds(long index, RecordPosition position) {
-        return index <= lastIndex && records.holds(numberOf(position), inSegment(position));
+        return index <= lastArchivedIndex && records.holds(numberOf(position), inSegment(position));
     }
 
     @Override
@@ -181,34 +316,134 @@ public final class ArchivedEntries implements EntrySource {
         return found;
     }
 
+    /** Entries that a reader has passed, and the tree after them. */
+    private record Gap(Lack lack, Tree after) {}
+
     /** A cursor over the kept entries. A {@link Replayer} also applies their skips. */
     public final class Reader implements JournalReader {
-        private final JournalReader source;
-        private final long fromIndex;
+        private JournalReader source;
+        private long nextRecord;
+        private long fromIndex; // entries before it are not wanted, or were returned
+        private boolean isLost; // the next record
+        private boolean hasEnded; // at lost records, or after the gap to the journal's base
         private RecordPosition position; // of the first record of the entry that was read last
         private byte[] header; // of that entry's skip; null if it has none
         private List<Transfer> parts = List.of();
+        private Gap gap; // that the entry ends, in place of a skip; mostly null
         private boolean isTreeThin;
 
         private Reader(long record, RecordPosition near, long fromIndex) throws JournalException {
             this.source = records.reader(record, near);
+            this.nextRecord = record;
             this.fromIndex = fromIndex;
+            this.isLost = isStartLost && record == records.firstIndex();
         }
 
         @Override
         public Entry next() throws JournalException {
             header = null;
-            for (Entry record = source.next(); record != null; record = source.next()) {
-                if (record.term() == SKIP_TERM) {
+            gap = null;
+            Entry entry = null;
+            while (entry == null && !hasEnded) {
+                Entry record = isLost ? null : readRecord();
+                if (isLost) {
+                    entry = passLostRecords();
+                } else if (record == null) {
+                    return gapToJournal(Lack.NOT_ARCHIVED);
+                } else if (record.term() == SKIP_TERM) {
                     addToSkip(record);
                 } else if (record.term() < fromIndex) {
                     header = null;
                 } else {
                     position = header == null ? positionOf(record) : position;
-                    return renumbered(record, record.term(), 0);
+                    entry = renumbered(record, record.term(), 0);
                 }
             }
-            return null;
+            fromIndex = entry == null ? fromIndex : entry.index() + 1;
+            return entry;
+        }
+
+        /** Null at the end, and for a lost record. */
+        private Entry readRecord() throws JournalException {
+            try {
+                Entry record = source.next();
+                isLost = record != null && isPadding(record);
+                if (record == null || isLost) {
+                    return null;
+                }
+                nextRecord++;
+                return record;
+            } catch (JournalException e) {
+                requireDamage(e);
+                fallback.onDamage().run();
+                isLost = true;
+                return null;
+            }
+        }
+
+        /** Returns the entry that ends the gap; null if that is not wanted, or there is none. */
+        private Entry passLostRecords() throws JournalException {
+            header = null;
+            long lostRecord = nextRecord;
+            for (WholeTree tree : fallback.trees()) {
+                boolean isWanted = tree.index() >= fromIndex;
+                if (isWanted
+                        && fallback.journal().isPresent()
+                        && tree.index() > fallback.journalBaseIndex()) {
+                    break;
+                }
+                Entry record = tree.record() < lostRecord ? null : readRecordOf(tree);
+                if (record != null && !isWanted) {
+                    return null;
+                }
+                Optional<Tree> after = record == null ? Optional.empty() : load(tree);
+                if (after.isPresent()) {
+                    gap = new Gap(Lack.DAMAGE, after.get());
+                    position = positionOf(record);
+                    return Archiver.endOfGap(tree.index(), record.timeMillis());
+                }
+            }
+            nextRecord = lostRecord;
+            hasEnded = true;
+            return gapToJournal(Lack.DAMAGE);
+        }
+
+        /** Moves behind the record of a tree; null unless that still holds the tree's entry. */
+        private Entry readRecordOf(WholeTree tree) throws JournalException {
+            if (tree.record() > records.lastIndex()) {
+                return null;
+            }
+            source.close();
+            source = records.reader(tree.record());
+            nextRecord = tree.record();
+            Entry record = readRecord();
+            return record != null && record.term() == tree.index() ? record : null;
+        }
+
+        private Optional<Tree> load(WholeTree tree) {
+            try {
+                return Optional.of(tree.load());
+            } catch (IOException damaged) {
+                fallback.onDamage().run();
+                return Optional.empty();
+            }
+        }
+
+        /** Null if the reader has reached the journal's base, or knows no journal. */
+        private Entry gapToJournal(Lack lack) throws JournalException {
+            long index = fallback.journalBaseIndex();
+            if (index <= baseIndex || index < fromIndex || index <= lastIndexBefore(nextRecord)) {
+                return null;
+            }
+            try (Replayer base = fallback.journal().orElseThrow().replayer()) {
+                gap = new Gap(lack, base.tree());
+            } catch (IOException e) {
+                throw new JournalException(JournalException.Reason.FAILED, FailureText.of(e), e);
+            }
+            header = null;
+            position = null;
+            hasEnded = true;
+            return Archiver.endOfGap(index, Archiver.newestMillisOf(gap.after()));
         }
 
         private void addToSkip(Entry record) {
@@ -231,14 +466,26 @@ public final class ArchivedEntries implements EntrySource {
             return position;
         }
 
-        /** The entry that the archive has before the one that was read last. */
-        private long precedingIndex(Entry last) {
-            return header == null ? last.index() - 1 : Skip.of(header, parts).afterIndex();
+        /** Why entries are missing before the one that was read last; empty if none are. */
+        public Optional<Lack> lack() {
+            boolean isBridge =
+                    header != null
+                            && !parts.isEmpty()
+                            && parts.get(0) instanceof Transfer.Begun begun
+                            && Archiver.isGap(begun);
+            return isBridge
+                    ? Optional.of(Lack.NOT_ARCHIVED)
+                    : Optional.ofNullable(gap).map(Gap::lack);
+        }
+
+        /** Whether later entries can be read only from the journal. */
+        boolean hasEnded() {
+            return hasEnded;
         }
 
         /** Brings a tree to the state before the entry that was read last. */
         void prepare(Tree tree, Entry last) throws IOException {
-            Skip skip = header == null ? null : Skip.of(header, parts);
+            Skip skip = gap == null ? storedSkip() : skipOverGap(tree);
             if (tree.appliedIndex() < (skip == null ? last.index() - 1 : skip.afterIndex())) {
                 throw new JournalException(
                         JournalException.Reason.DAMAGED,
@@ -247,9 +494,23 @@ public final class ArchivedEntries implements EntrySource {
             }
             if (skip != null) {
                 skip.applyTo(tree, last.index() - 1, isTreeThin);
-                isTreeThin = parts.isEmpty();
+                isTreeThin = skip.parts().isEmpty();
             }
             isTreeThin &= !(last.mutation() instanceof Transfer);
+        }
+
+        private Skip storedSkip() {
+            return header == null ? null : Skip.of(header, parts);
+        }
+
+        private Skip skipOverGap(Tree tree) throws IOException {
+            String reason =
+                    gap.lack() == Lack.DAMAGE ? Archiver.DAMAGE_REASON : Archiver.GAP_REASON;
+            try {
+                return Archiver.skipOverGap(tree, gap.after(), reason);
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
         }
 
         @Override

@@ -25,7 +25,10 @@ import org.jpmxcfs.materializer.views.LogLine;
  */
 public final class Archiver {
     /** Stored in archives, where it identifies the transfer that stands for missing entries. */
-    private static final String GAP_REASON = "the journal no longer had these changes";
+    static final String GAP_REASON = "the journal no longer had these changes";
+
+    /** The same for a transfer that a reader puts in the place of lost records. */
+    static final String DAMAGE_REASON = "damage in the archive has cost these changes";
 
     private static final int PART_ENTRIES = 4 << 10;
     private static final int PART_BYTES = 1 << 20;
@@ -151,32 +154,48 @@ public final class Archiver {
     public void bridge(Timeline archive, Timeline journal) throws IOException {
         try (Replayer from = archive.at(lastIndex, ProgressListener.NONE);
                 Replayer to = journal.replayer()) {
-            Attributes root = to.tree().root();
-            Skip nothing = new Skip(lastIndex, from.tree().root(), List.of(), List.of());
-            nothing.applyTo(from.tree(), lastIndex, /* isThin= */ false);
-            List<Transfer> parts = new ArrayList<>();
-            TreeDifference.of(from.tree(), to.tree())
-                    .forEachPart(
-                            new Transfer.Begun(
-                                    Transfer.Source.DATABASE, 0, root.version(), GAP_REASON),
-                            parts::add);
-            parts.remove(parts.size() - 1); // the commit is the entry itself
-            Mutation commit = new Transfer.Committed(RemovedContent.ofSize(Limits.CHECKSUM_BYTES));
-            long endSeconds =
-                    to.tree().clusterLog().newest(1).stream()
-                            .mapToLong(LogLine::timeSeconds)
-                            .reduce(root.mtime(), Math::max);
             append(
-                    new Skip(lastIndex, nothing.root(), List.of(), parts),
-                    new Entry(journal.baseIndex(), 0, 0, 0, endSeconds * 1_000, commit));
+                    skipOverGap(from.tree(), to.tree(), GAP_REASON),
+                    endOfGap(journal.baseIndex(), newestMillisOf(to.tree())));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    /** Whether a transfer is that of a {@link #bridge}. */
+    /**
+     * The skip with a transfer from one tree to another, which {@link #endOfGap} commits. The first
+     * tree loses its ephemeral nodes.
+     */
+    static Skip skipOverGap(Tree from, Tree to, String reason) {
+        long index = from.appliedIndex();
+        new Skip(index, from.root(), List.of(), List.of())
+                .applyTo(from, index, /* isThin= */ false);
+        List<Transfer> parts = new ArrayList<>();
+        TreeDifference.of(from, to)
+                .forEachPart(
+                        new Transfer.Begun(Transfer.Source.DATABASE, 0, to.version(), reason),
+                        parts::add);
+        parts.remove(parts.size() - 1); // the commit is the entry itself
+        return new Skip(index, from.root(), List.of(), parts);
+    }
+
+    static Entry endOfGap(long index, long timeMillis) {
+        Mutation commit = new Transfer.Committed(RemovedContent.ofSize(Limits.CHECKSUM_BYTES));
+        return new Entry(index, 0, 0, 0, timeMillis, commit);
+    }
+
+    /** The time of the last change or log line of a tree. */
+    static long newestMillisOf(Tree tree) {
+        return 1_000
+                * tree.clusterLog().newest(1).stream()
+                        .mapToLong(LogLine::timeSeconds)
+                        .reduce(tree.root().mtime(), Math::max);
+    }
+
+    /** Whether a transfer stands for entries that the archive lacks. */
     public static boolean isGap(Transfer.Begun begun) {
-        return begun.source() == Transfer.Source.DATABASE && begun.reason().equals(GAP_REASON);
+        return begun.source() == Transfer.Source.DATABASE
+                && (begun.reason().equals(GAP_REASON) || begun.reason().equals(DAMAGE_REASON));
     }
 
     /** Appends an entry after its skip, which may be null. */

@@ -33,10 +33,10 @@ public final class Replayer implements AutoCloseable {
         void store(Changes changes) throws IOException;
     }
 
-    /** Opens the replayer that continues after an archive. */
+    /** Opens the replayer that continues after an entry of an archive. */
     @FunctionalInterface
     interface Successor {
-        Replayer open() throws IOException;
+        Replayer open(long index) throws IOException;
     }
 
     private Tree tree;
@@ -80,12 +80,14 @@ public final class Replayer implements AutoCloseable {
         leaveArchive();
         Entry entry = ahead == null ? reader.next() : ahead;
         ahead = null;
+        if (entry == null && reader instanceof ArchivedEntries.Reader lost && lost.hasEnded()) {
+            return afterEarlyEnd(end);
+        }
         if (entry != null && reader instanceof ArchivedEntries.Reader archived) {
             long last = Math.min(end, seamIndex);
             if (entry.index() > last) {
                 ahead = entry;
-                Skip.advance(tree, last - 1);
-                return new Entry(last, 0, 0, 0, entry.timeMillis(), new Mutation.TermOpened());
+                return substitute(last, entry.timeMillis());
             }
             archived.prepare(tree, entry);
         }
@@ -97,10 +99,29 @@ public final class Replayer implements AutoCloseable {
         return entry;
     }
 
+    private Entry substitute(long index, long timeMillis) {
+        Skip.advance(tree, index - 1);
+        return new Entry(index, 0, 0, 0, timeMillis, new Mutation.TermOpened());
+    }
+
+    /** The archive has lost records whose entries the journal still has. */
+    private Entry afterEarlyEnd(long end) throws IOException {
+        if (successor != null) {
+            seamIndex = tree.appliedIndex();
+            return nextUpTo(end);
+        }
+        return end == Long.MAX_VALUE ? null : substitute(end, tree.root().mtime() * 1_000);
+    }
+
+    /** Whether the last entry was a substitute for one that an archive has omitted or lost. */
+    public boolean isSubstituted() {
+        return ahead != null;
+    }
+
     /** Continues with the journal's tree, if the last entry of an archive has been applied. */
     public void leaveArchive() throws IOException {
         if (tree.appliedIndex() == seamIndex) {
-            Replayer next = successor.open();
+            Replayer next = successor.open(seamIndex);
             reader.close();
             tree = next.tree;
             reader = next.reader;

@@ -221,8 +221,10 @@ public final class Timeline implements AutoCloseable {
     public Replayer replayerInto(
             Timeline journal, long index, long seamIndex, ProgressListener progress)
             throws IOException {
-        return at(index, progress)
-                .followedBy(seamIndex, () -> journal.at(seamIndex, ProgressListener.NONE));
+        requireHeld(index);
+        Replayer.Successor successor = last -> journal.at(last, ProgressListener.NONE);
+        StateFile state = historyIndex.stateUpTo(index);
+        return advanced(replayerFrom(state).followedBy(seamIndex, successor), index, progress);
     }
 
     /**
@@ -257,10 +259,18 @@ public final class Timeline implements AutoCloseable {
 
     private Replayer replayed(StateFile state, long index, ProgressListener progress)
             throws IOException {
-        Replayer replayer =
-                state == null
-                        ? replayer()
-                        : replayerFrom(state, new IndexedContents(this).of(state));
+        return advanced(replayerFrom(state), index, progress);
+    }
+
+    /** Starts from the base if the state is null. */
+    private Replayer replayerFrom(StateFile state) throws IOException {
+        return state == null
+                ? replayer()
+                : replayerFrom(state, new IndexedContents(this).of(state));
+    }
+
+    private static Replayer advanced(Replayer replayer, long index, ProgressListener progress)
+            throws IOException {
         try {
             replayer.to(index, progress);
             return replayer;

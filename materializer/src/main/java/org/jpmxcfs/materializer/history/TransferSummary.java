@@ -39,6 +39,12 @@ public record TransferSummary(
                 : source(nodes) + reason();
     }
 
+    /** Whether it stands for changes that were recorded, and that damage has cost. */
+    public boolean isOfDamage() {
+        return Bridge.isBegunBy(begun)
+                || (Archiver.isGap(begun) && begun.reason().equals(Archiver.DAMAGE_REASON));
+    }
+
     private String source(NodeNames nodes) {
         return switch (begun.source()) {
             case NODE -> "copied from node " + nodes.of(begun.node());

@@ -1,7 +1,7 @@
 package org.jpmxcfs.fuse.archive;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -9,14 +9,19 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.audit.ChainHead;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -29,8 +34,8 @@ import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.Archiver;
-import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -43,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the archive of a running node: a second journal with the entries that an {@link Archiver}
  * keeps, with a base, an index and a hash chain of its own. Neither the mount nor a recovery reads
- * it, and a failure only becomes its {@link #trouble}.
+ * it, and a failure or damage only becomes its {@link #trouble}.
  *
  * <p>Any thread may call. All work is done under {@link Materializer#baseLock}, so the journal's
  * base stays as it is meanwhile.
@@ -93,18 +98,20 @@ public final class Archive implements AutoCloseable {
         boolean run() throws IOException;
     }
 
-    private final Path journalDirectory;
+    private final ArchiveFiles files;
     private final Path journalBase;
-    private final Path directory;
-    private final Path base;
     private final JournalConfig config;
     private final ChronicleJournal journal;
     private final Materializer materializer;
     private final Predicate<Mutation.LogMessage> isRoutine;
     private final RedactionIds redactionIds;
+    private final Consumer<String> losses;
     private final HistoryIndexer indexer;
+    private final TreeKeeper trees;
+    private final CheckNote checkNote;
     private volatile Optional<State> state = Optional.empty();
-    private volatile String trouble = "";
+    private volatile String failure = "";
+    private volatile List<Path> damagedFiles = List.of();
     private volatile boolean isLoaded; // the state was read
     private volatile long dueEntries = DUE_ENTRIES;
 
@@ -118,27 +125,30 @@ public final class Archive implements AutoCloseable {
      * Opens nothing yet.
      *
      * @param isRoutine the log lines that are not archived
+     * @param losses gets a sentence about each file that had to be set aside
      */
     public Archive(
             Path journalBase,
             ChronicleJournal journal,
             Materializer materializer,
             Predicate<Mutation.LogMessage> isRoutine,
-            RedactionIds redactionIds) {
+            RedactionIds redactionIds,
+            Consumer<String> losses) {
         JournalConfig ofJournal = journal.config();
-        this.journalDirectory = ofJournal.directory();
+        this.files = new ArchiveFiles(ofJournal.directory());
         this.journalBase = journalBase;
-        this.directory = OpenArchive.directoryIn(journalDirectory);
-        this.base = OpenArchive.baseIn(journalDirectory);
         this.config =
-                JournalConfig.of(OpenArchive.recordsIn(journalDirectory), ofJournal.bootId())
+                JournalConfig.of(files.records(), ofJournal.bootId())
                         .withSegments(ofJournal.segmentMillis(), ofJournal.segmentBytes())
                         .withBatchMillis(ofJournal.delayMillis());
         this.journal = journal;
         this.materializer = materializer;
         this.isRoutine = isRoutine;
         this.redactionIds = redactionIds;
-        this.indexer = new HistoryIndexer(config.directory(), base);
+        this.losses = losses;
+        this.indexer = files.indexer();
+        this.trees = new TreeKeeper(files);
+        this.checkNote = new CheckNote(files);
     }
 
     /** Empty if there is no archive, and before the first {@link #load}. */
@@ -155,14 +165,19 @@ public final class Archive implements AutoCloseable {
         return state.map(known -> known.records().diskBytes()).orElse(0L);
     }
 
-    /** Why the last work on the archive failed; empty if it did not. */
+    /** Why the last work on the archive failed, or which file is damaged; otherwise empty. */
     public String trouble() {
-        return trouble;
+        List<Path> damaged = damagedFiles;
+        if (!failure.isEmpty() || damaged.isEmpty()) {
+            return failure;
+        }
+        return "there is damage at %s, which redactions cannot reach: put the file back from a backup, or stop the daemon and run 'jpmxcfs journal repair'"
+                .formatted(damaged.stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
 
     /** Reads the {@link #state} unless it is known, and notices files that were deleted. */
     public void load() {
-        if (!isLoaded || (state.isPresent() && Files.notExists(base))) {
+        if (!isLoaded || (state.isPresent() && Files.notExists(files.base()))) {
             attempt(
                     () -> {
                         readState();
@@ -172,7 +187,15 @@ public final class Archive implements AutoCloseable {
     }
 
     private void readState() throws IOException {
-        if (OpenArchive.isIn(journalDirectory)) {
+        if (files.exists()) {
+            if (records == null) {
+                AuditChain.setAsideIfUnreadable(config.directory(), Instant.now())
+                        .ifPresent(
+                                chain ->
+                                        losses.accept(
+                                                chain
+                                                        + " was damaged, so a new hash chain begins"));
+            }
             try (OpenArchive open = open()) {
                 state =
                         Optional.of(
@@ -187,11 +210,25 @@ public final class Archive implements AutoCloseable {
             closeRecords();
             state = Optional.empty();
         }
+        damagedFiles = checkNote.damagedFiles();
         isLoaded = true;
     }
 
     private OpenArchive open() throws IOException {
-        return OpenArchive.of(journalDirectory, journal.id());
+        return OpenArchive.of(files, journal.id());
+    }
+
+    private OpenArchive openBefore(Timeline source) throws IOException {
+        return OpenArchive.toReplay(files, journal.id(), Optional.of(source));
+    }
+
+    /** Ends the work while a snapshot replaces the journal, which must not count as a mismatch. */
+    private Timeline openJournal() throws IOException {
+        if (journal.lastIndex() < materializer.tree().appliedIndex()) {
+            throw new StoppedException();
+        }
+        Path index = HistoryIndex.in(files.journalDirectory());
+        return Timeline.open(journal.snapshot(lastFinalIndex()), journal.id(), journalBase, index);
     }
 
     /** Runs work under the lock. Returns its result, or false if it failed. */
@@ -200,15 +237,17 @@ public final class Archive implements AutoCloseable {
         lock.lock();
         try {
             boolean result = !isClosed && work.run();
-            trouble = "";
+            failure = "";
             return result;
+        } catch (StoppedException stopped) {
+            return false;
         } catch (IOException | RuntimeException e) {
             String reason = FailureText.of(e);
-            if (!reason.equals(trouble)) {
-                LOG.warn("{} cannot be continued: {}", directory, reason);
+            if (!reason.equals(failure)) {
+                LOG.warn("{} cannot be continued: {}", files.directory(), reason);
                 LOG.debug("the archive has failed", e);
             }
-            trouble = reason;
+            failure = reason;
             closeRecords();
             return false;
         } finally {
@@ -225,12 +264,21 @@ public final class Archive implements AutoCloseable {
 
     /** Whether the archive has failed, or does not lead into the journal. That should not wait. */
     public boolean isUrgent() {
-        return !trouble.isEmpty()
+        return !failure.isEmpty()
                 || state.filter(
                                 known ->
                                         !known.isMatching()
-                                                || known.lastIndex() + 1 < journal.firstIndex())
+                                                || known.lastIndex() < journalBaseIndex()
+                                                || Files.notExists(files.base()))
                         .isPresent();
+    }
+
+    private long journalBaseIndex() {
+        try {
+            return DatabasePosition.indexOf(journalBase);
+        } catch (IOException unreadable) {
+            return journal.firstIndex() - 1;
+        }
     }
 
     /** Whether enough entries wait to be archived. */
@@ -264,11 +312,7 @@ public final class Archive implements AutoCloseable {
     }
 
     private boolean copy(BooleanSupplier shouldStop) throws IOException {
-        Path index = HistoryIndex.in(journalDirectory);
-        // It fails while a snapshot replaces the journal, which must not count as a mismatch.
-        try (Timeline source =
-                Timeline.open(
-                        journal.snapshot(lastFinalIndex()), journal.id(), journalBase, index)) {
+        try (Timeline source = openJournal()) {
             readState();
             if (state.filter(known -> !known.isMatching()).isPresent()) {
                 cutBefore(source.baseIndex());
@@ -277,6 +321,9 @@ public final class Archive implements AutoCloseable {
                 create(source);
             }
             openRecords();
+            if (Files.notExists(files.base())) {
+                renewBase(source);
+            }
             long before = lastIndex();
             Archiver archiver = new Archiver(new Target(), before, isRoutine);
             if (before < source.baseIndex()) {
@@ -304,13 +351,25 @@ public final class Archive implements AutoCloseable {
                 "the history has a gap: entries {} to {} left the journal before they were archived",
                 archiver.lastIndex() + 1,
                 source.baseIndex());
-        Path file = OpenArchive.gapFileIn(journalDirectory);
-        byte[] end = (source.baseIndex() + "\n").getBytes(StandardCharsets.US_ASCII);
-        DurableFiles.replace(file, end, FileTree.OWNER_FILE);
-        try (OpenArchive open = open()) {
+        files.noteGap(source.baseIndex());
+        try (OpenArchive open = openBefore(source)) {
             archiver.bridge(open.timeline(), source);
         }
-        DurableFiles.replace(file, end, FileTree.OWNER_FILE); // readers open the history again
+        files.noteGap(source.baseIndex()); // readers open the history again
+    }
+
+    /** A full disk has taken the base, or somebody has deleted it. */
+    private void renewBase(Timeline source) throws IOException {
+        try (OpenArchive open = openBefore(source)) {
+            if (!open.advanceBase(0, ProgressListener.NONE)) {
+                Backups.copyWhole(journalBase, files.base()); // the journal has all changes
+            }
+        }
+        LOG.warn(
+                "{} was missing; the history begins after entry {}",
+                files.base(),
+                DatabasePosition.indexOf(files.base()));
+        readState();
     }
 
     private void finishCopy(BooleanSupplier shouldStop) throws IOException {
@@ -320,28 +379,40 @@ public final class Archive implements AutoCloseable {
         while (isMore) {
             isMore = records.compressNext(nanos -> !shouldStop.getAsBoolean());
         }
+        index(shouldStop);
+        readState();
+    }
+
+    /** Without a base, readers do without an index. */
+    private void index(BooleanSupplier shouldStop) throws IOException {
         try (OpenArchive open = open()) {
-            isMore = true;
+            boolean isMore = open.hasBase() && !damagedFiles.contains(files.base());
             while (isMore && !shouldStop.getAsBoolean()) {
                 isMore = indexer.advance(open.entries(), journal.id());
             }
         }
-        readState();
     }
 
     /** Discards the archived entries from an index on. */
     private void cutBefore(long index) throws IOException {
         LOG.warn(
                 "{} does not match the journal; it is written again from entry {}",
-                directory,
+                files.directory(),
                 index);
-        if (DatabasePosition.indexOf(base) >= index) {
-            discardFiles();
-            return;
+        try (OpenArchive open = open()) {
+            if (open.timeline().baseIndex() >= index) {
+                closeRecords();
+                LOG.warn(
+                        "it is backed up as {}",
+                        DatedCopy.put(files.directory(), Instant.now()).orElseThrow());
+                readState();
+                return;
+            }
         }
         openRecords();
         try (OpenArchive open = open()) {
             indexer.dropAfter(index - 1);
+            trees.delete(tree -> tree.index() >= index);
             records.truncateFrom(open.entries().firstRecordFrom(index));
         }
         closeRecords(); // the chain records the loss when it is opened
@@ -350,11 +421,13 @@ public final class Archive implements AutoCloseable {
 
     /** If the journal has deleted entries, the numbers of the records begin above 1. */
     private void create(Timeline source) throws IOException {
-        FileTree.delete(directory);
-        Files.createDirectory(directory, FileTree.OWNER_ONLY);
-        Backups.copyWhole(journalBase, base);
-        storeRedacted(redactionIds.read());
-        DurableFiles.sync(journalDirectory);
+        FileTree.delete(files.directory());
+        Files.createDirectory(files.directory(), FileTree.OWNER_ONLY);
+        Backups.copyWhole(journalBase, files.base());
+        files.storeRedacted(redactionIds.read());
+        checkNote.store(List.of(), Instant.now());
+        trees.reset();
+        DurableFiles.sync(files.journalDirectory());
         recordedMillis = journal.stat().segments().get(0).startedMillis();
         open(journal.hasDroppedEntries() || source.isBaseAdvanced() ? source.baseIndex() : 0);
         readState();
@@ -365,16 +438,38 @@ public final class Archive implements AutoCloseable {
             closeRecords();
         }
         if (records == null) {
-            try (OpenArchive open = open()) {
-                Entry last = open.entries().entry(lastIndex(), null);
-                noteTime(
-                        journal.stat().segments(),
-                        lastIndex(),
-                        last == null ? 0 : last.timeMillis());
-                // What the chain covers was synced, and need not be checked again.
-                long synced = AuditChain.lastIndexIn(config.directory(), open.records().id());
-                open(Math.min(synced, open.records().lastIndex()));
+            try {
+                openAtEnd();
+            } catch (JournalException e) {
+                if (e.reason() != JournalException.Reason.DAMAGED) {
+                    throw e;
+                }
+                repairEnd();
+                openAtEnd();
             }
+        }
+    }
+
+    private void repairEnd() throws IOException {
+        try (Timeline source = openJournal()) {
+            for (Path kept : checkBefore(source).repairEnd(Instant.now())) {
+                losses.accept(
+                        "a file of the history's archive was damaged, and is backed up as " + kept);
+            }
+        }
+        trees.reset();
+        readState();
+    }
+
+    private ArchiveCheck checkBefore(Timeline source) {
+        return new ArchiveCheck(files, config.bootId(), journal.id(), Optional.of(source));
+    }
+
+    private void openAtEnd() throws IOException {
+        try (OpenArchive open = open()) {
+            Entry last = open.entries().entry(lastIndex(), null);
+            noteTime(journal.stat().segments(), lastIndex(), last == null ? 0 : last.timeMillis());
+            open(open.records().lastIndex()); // damage in older segments must not prevent it
         }
     }
 
@@ -418,6 +513,89 @@ public final class Archive implements AutoCloseable {
         }
     }
 
+    // --- protecting -----------------------------------------------------------------------------
+
+    /**
+     * Stores the whole trees that are due.
+     *
+     * @param shouldStop is asked after each entry, and may rest
+     */
+    public void storeTrees(BooleanSupplier shouldStop) {
+        attemptIf(
+                known ->
+                        trees.firstDue(known.records().segments(), known.records().lastIndex())
+                                .isPresent(),
+                () -> {
+                    try (Timeline source = openJournal();
+                            OpenArchive open = openBefore(source)) {
+                        if (open.matches(journal)) {
+                            trees.storeDue(open, source, (done, all) -> requireTime(shouldStop));
+                        }
+                    }
+                    return true;
+                });
+    }
+
+    /**
+     * Reads all files of the archive if that is due, and notes the damaged ones.
+     *
+     * @param shouldStop is asked after each record, and may rest
+     */
+    public void check(Instant now, BooleanSupplier shouldStop) {
+        attemptIf(known -> checkNote.isDue(now), () -> runCheck(now, shouldStop));
+    }
+
+    private boolean runCheck(Instant now, BooleanSupplier shouldStop) throws IOException {
+        trees.deleteDamaged();
+        List<ArchiveCheck.Fault> faults;
+        try (Timeline source = openJournal()) {
+            faults = checkBefore(source).faults(record -> requireTime(shouldStop));
+        }
+        List<Path> damaged = faults.stream().map(ArchiveCheck.Fault::file).distinct().toList();
+        // A reader that has asked for the check may have seen a gap that is gone.
+        if (checkNote.isRequested() || !damaged.equals(checkNote.damagedFiles())) {
+            faults.forEach(fault -> LOG.warn(fault.sentence()));
+            files.noteOtherRecords(
+                    faults.stream().mapToLong(ArchiveCheck.Fault::lastIndex).max().orElse(0));
+            closeRecords();
+            trees.reset();
+        }
+        checkNote.store(damaged, now);
+        readState();
+        index(shouldStop);
+        return true;
+    }
+
+    @FunctionalInterface
+    private interface Condition {
+        boolean holds(State known) throws IOException;
+    }
+
+    /** Work that is not due must not clear the failure of other work. */
+    private void attemptIf(Condition isDue, Work work) {
+        materializer.baseLock().lock();
+        try {
+            if (state.isPresent() && isDue.holds(state.get())) {
+                attempt(work);
+            }
+        } catch (IOException e) {
+            LOG.debug("the archive cannot be read", e);
+        } finally {
+            materializer.baseLock().unlock();
+        }
+    }
+
+    private static final class StoppedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Ends the present {@link #attempt}. */
+    private static void requireTime(BooleanSupplier shouldStop) {
+        if (shouldStop.getAsBoolean()) {
+            throw new StoppedException();
+        }
+    }
+
     // --- deleting -------------------------------------------------------------------------------
 
     /** The first entry of the journal in a record or after it; 0 if that cannot be read. */
@@ -444,68 +622,96 @@ public final class Archive implements AutoCloseable {
                     if (records.firstIndexAfterDrop(record) <= before) {
                         return false;
                     }
-                    long needed;
-                    try (OpenArchive open = open()) {
+                    try (Timeline source = openJournal();
+                            OpenArchive open = openBefore(source)) {
                         // Up to that entry itself, since its skip may begin in an earlier segment.
                         long index = Math.min(lastIndex(), open.entries().firstIndexFrom(record));
                         if (index > open.timeline().baseIndex()
-                                && !advanceBase(open, index, shouldStop)) {
+                                && !open.advanceBase(
+                                        index, (done, all) -> requireTime(shouldStop))) {
                             return false;
                         }
-                        needed = open.entries().firstRecordFrom(DatabasePosition.indexOf(base) + 1);
+                    }
+                    long baseIndex = DatabasePosition.indexOf(files.base());
+                    long needed;
+                    try (OpenArchive open = open()) {
+                        needed = open.entries().firstRecordFrom(baseIndex + 1);
                     }
                     records.dropBefore(Math.min(record, needed));
-                    indexer.drop(DatabasePosition.indexOf(base));
+                    indexer.drop(baseIndex);
+                    trees.delete(tree -> tree.index() < baseIndex);
                     chain.dropBefore(records.firstIndex());
                     readState();
                     return records.firstIndex() > before;
                 });
     }
 
-    private static final class StoppedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
+    /**
+     * Frees space on a full disk, without needing any: first the index, then the history before a
+     * whole tree, and all of it only if no tree leaves enough.
+     *
+     * @return the first entry that is left, if history was deleted
+     */
+    public OptionalLong giveUpOldest(long bytes) {
+        long[] firstIndex = {0};
+        attempt(
+                () -> {
+                    long lacking = bytes - sizeOf(HistoryIndex.in(files.records()));
+                    indexer.dropAll();
+                    if (lacking > 0) {
+                        firstIndex[0] = deleteOldest(lacking);
+                    }
+                    readState();
+                    return true;
+                });
+        return firstIndex[0] == 0 ? OptionalLong.empty() : OptionalLong.of(firstIndex[0]);
     }
 
-    /** Returns false if it was stopped. */
-    private boolean advanceBase(OpenArchive open, long index, BooleanSupplier shouldStop)
-            throws IOException {
-        ProgressListener progress =
-                (done, all) -> {
-                    if (shouldStop.getAsBoolean()) {
-                        throw new StoppedException();
-                    }
-                };
-        try {
-            DatabaseRebuild.run(base, base, open.entries(), journal.id(), index, progress);
-            return true;
-        } catch (StoppedException stopped) {
-            return false;
+    private static long sizeOf(Path directory) {
+        File[] all = directory.toFile().listFiles();
+        return all == null ? 0 : Stream.of(all).mapToLong(File::length).sum();
+    }
+
+    private long deleteOldest(long bytes) throws IOException {
+        closeRecords();
+        readState();
+        List<SegmentStat> segments = state.orElseThrow().records().segments();
+        long freedBytes = files.base().toFile().length();
+        int count = 0;
+        for (WholeTree first : WholeTree.listIn(files.trees())) {
+            while (count + 1 < segments.size()
+                    && segments.get(count + 1).firstIndex() <= first.record()) {
+                freedBytes += segments.get(count++).diskBytes();
+            }
+            if (freedBytes >= bytes) {
+                DiskSpace.reclaim(files.base()); // first: without it, readers begin with a tree
+                for (SegmentStat segment : segments.subList(0, count)) {
+                    DiskSpace.reclaim(segment.file());
+                }
+                trees.delete(tree -> tree.record() < first.record());
+                return first.index() + 1;
+            }
+            freedBytes += first.diskBytes();
         }
+        discardFiles();
+        return journal.firstIndex();
     }
 
     /** Deletes the whole archive, and frees its space even if other processes have it open. */
-    public void discard() {
-        attempt(
-                () -> {
-                    discardFiles();
-                    return true;
-                });
-    }
-
     private void discardFiles() throws IOException {
         closeRecords();
         // The newest segment first, so that a crash leaves a shorter archive, or none.
         if (Files.exists(config.directory())) {
-            try (Stream<Path> files = Files.list(config.directory())) {
+            try (Stream<Path> segments = Files.list(config.directory())) {
                 for (Path file :
-                        files.filter(Files::isRegularFile)
+                        segments.filter(Files::isRegularFile)
                                 .sorted(Comparator.reverseOrder())
                                 .toList()) {
                     DiskSpace.reclaim(file);
                 }
             }
         }
-        FileTree.delete(directory);
+        FileTree.delete(files.directory());
         state = Optional.empty();
     }
 
@@ -513,7 +719,7 @@ public final class Archive implements AutoCloseable {
 
     /** Whether there is an archive that a redaction has not been carried out in. */
     public boolean lacksRedaction(String id) throws IOException {
-        return OpenArchive.isIn(journalDirectory) && !redacted().contains(id);
+        return files.exists() && !files.redacted().contains(id);
     }
 
     /**
@@ -536,8 +742,18 @@ public final class Archive implements AutoCloseable {
             openRecords();
             chain.advance(records, records.lastIndex(), nanos -> true);
             return edit.apply(records, chain);
+        } catch (StoppedException stopped) {
+            return false;
         } finally {
             materializer.baseLock().unlock();
+        }
+    }
+
+    /** Replaces rows in the whole trees. Call it within {@link #edit}. */
+    public void editTrees(UnaryOperator<Entry> edit) throws IOException {
+        trees.deleteDamaged();
+        for (WholeTree tree : WholeTree.listIn(files.trees())) {
+            tree.edit(edit);
         }
     }
 
@@ -546,25 +762,13 @@ public final class Archive implements AutoCloseable {
         materializer.baseLock().lock();
         try {
             if (lacksRedaction(id)) {
-                Set<String> ids = redacted();
+                Set<String> ids = files.redacted();
                 ids.add(id);
-                storeRedacted(ids);
+                files.storeRedacted(ids);
             }
         } finally {
             materializer.baseLock().unlock();
         }
-    }
-
-    private Set<String> redacted() throws IOException {
-        Path file = OpenArchive.redactedIn(journalDirectory);
-        return new TreeSet<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
-    }
-
-    private void storeRedacted(Collection<String> ids) throws IOException {
-        DurableFiles.replace(
-                OpenArchive.redactedIn(journalDirectory),
-                String.join("\n", ids).getBytes(StandardCharsets.UTF_8),
-                FileTree.OWNER_FILE);
     }
 
     // --- closing --------------------------------------------------------------------------------

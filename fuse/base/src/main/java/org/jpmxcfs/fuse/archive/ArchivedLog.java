@@ -39,20 +39,21 @@ public record ArchivedLog(OpenArchive archive, long firstIndex, long lastIndex) 
     /** The lines in some records, oldest first. */
     public List<LogLine> linesOf(EntryRange records) throws JournalException {
         List<LogLine> lines = new ArrayList<>();
+        boolean isLost = false;
         try (JournalReader reader = archive.records().reader(records.first())) {
             for (Entry record = reader.next();
                     record != null && record.index() <= records.last();
                     record = reader.next()) {
                 Optional<Entry> kept = ArchivedEntries.entryIn(record);
-                if (kept.isEmpty()) {
-                    if (record.mutation() instanceof Transfer.Begun begun
-                            && Archiver.isGap(begun)) {
-                        lines.add(gapAt(record));
-                    }
+                boolean isGap =
+                        record.mutation() instanceof Transfer.Begun begun && Archiver.isGap(begun);
+                if (isGap || (ArchivedEntries.isPadding(record) && !isLost)) {
+                    lines.add(gapAt(record));
                 } else if (record.mutation() instanceof LogMessage message
-                        && kept.get().index() <= lastIndex) {
+                        && kept.orElseThrow().index() <= lastIndex) {
                     lines.add(LogLine.of(0, kept.get(), message));
                 }
+                isLost = ArchivedEntries.isPadding(record);
             }
         }
         return lines;
@@ -60,6 +61,8 @@ public record ArchivedLog(OpenArchive archive, long firstIndex, long lastIndex) 
 
     private LogLine gapAt(Entry record) throws JournalException {
         long index = Math.min(lastIndex, archive.entries().firstIndexFrom(record.index()));
-        return LogLine.of(0, new Entry(index, 0, 0, 0, record.timeMillis(), GAP), GAP);
+        Entry end = ArchivedEntries.isPadding(record) ? archive.entries().entry(index, null) : null;
+        long timeMillis = (end == null ? record : end).timeMillis(); // padding has no time
+        return LogLine.of(0, new Entry(index, 0, 0, 0, timeMillis, GAP), GAP);
     }
 }

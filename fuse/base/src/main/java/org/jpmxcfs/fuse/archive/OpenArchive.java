@@ -1,138 +1,142 @@
 package org.jpmxcfs.fuse.archive;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.ArchivedEntries;
+import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
+import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.StoreException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * An archive as it is at one moment, for reading. Another process may be writing it. One thread.
+ * An archive as it is at one moment, for reading. Another process may be writing it. Its damage
+ * shows as gaps. One thread.
  *
  * @param records its journal, which keeps its segments until it is unlocked or closed
+ * @param hasBase whether its base is usable; otherwise it begins with its first whole tree
  */
-public record OpenArchive(ReadOnlyJournal records, ArchivedEntries entries, Timeline timeline)
+public record OpenArchive(
+        ArchiveFiles files,
+        UUID journalId,
+        ReadOnlyJournal records,
+        ArchivedEntries entries,
+        Timeline timeline,
+        boolean hasBase)
         implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OpenArchive.class);
 
-    /** The directory of the archive of a journal. */
-    public static Path directoryIn(Path journalDirectory) {
-        return journalDirectory.resolve(".archive");
-    }
-
-    /** The archive's own journal. */
-    public static Path recordsIn(Path journalDirectory) {
-        return directoryIn(journalDirectory).resolve("records");
-    }
-
-    /** The state that an archive begins with. */
-    public static Path baseIn(Path journalDirectory) {
-        return directoryIn(journalDirectory).resolve("base.db");
-    }
-
-    /** The file with {@link #lastGapIn}. It is replaced before and after a gap is added. */
-    public static Path gapFileIn(Path journalDirectory) {
-        return directoryIn(journalDirectory).resolve("gap");
+    /** Opens an archive for its entries. It must exist. */
+    public static OpenArchive of(ArchiveFiles files, UUID journalId) throws IOException {
+        return open(files, journalId, Optional.empty(), /* checksBase= */ false);
     }
 
     /**
-     * The entry that ends the archive's newest gap; empty if it has none. A view that was built
-     * before may list changes in the gap, whose contents are gone.
+     * Opens an archive for its trees, which costs a check of all rows of its base.
+     *
+     * @param journal that it leads into, if that is available
      */
-    public static String lastGapIn(Path journalDirectory) throws IOException {
-        try {
-            return Files.readString(gapFileIn(journalDirectory), StandardCharsets.ISO_8859_1)
-                    .strip();
-        } catch (NoSuchFileException none) {
-            return "";
-        }
+    public static OpenArchive toReplay(
+            ArchiveFiles files, UUID journalId, Optional<Timeline> journal) throws IOException {
+        return open(files, journalId, journal, /* checksBase= */ true);
     }
 
-    /** As {@link #lastGapIn}: 0 without a gap, and the largest index if its file is damaged. */
-    public static long lastGapIndexIn(Path journalDirectory) throws IOException {
-        String text = lastGapIn(journalDirectory);
-        try {
-            return text.isEmpty() ? 0 : Long.parseLong(text);
-        } catch (NumberFormatException damaged) {
-            return Long.MAX_VALUE;
-        }
-    }
-
-    /** The IDs of the redactions that were carried out in it. Earlier releases skip an archive. */
-    static Path redactedIn(Path journalDirectory) {
-        return directoryIn(journalDirectory).resolve("redacted");
-    }
-
-    /** What a copy of an archive needs beside its records; not all of them exist. */
-    public static List<Path> filesBesideRecords(Path journalDirectory) {
-        return List.of(
-                baseIn(journalDirectory),
-                gapFileIn(journalDirectory),
-                redactedIn(journalDirectory));
-    }
-
-    /** Whether a journal has an archive, readable or not. */
-    public static boolean isIn(Path journalDirectory) throws IOException {
-        return ReadOnlyJournal.isIn(recordsIn(journalDirectory));
-    }
-
-    /** Opens the archive of a journal, which must have one. */
-    public static OpenArchive of(Path journalDirectory, UUID journalId) throws IOException {
+    private static OpenArchive open(
+            ArchiveFiles files, UUID journalId, Optional<Timeline> journal, boolean checksBase)
+            throws IOException {
         // The records first: they stay from then on, and the base can only become newer.
-        Path directory = recordsIn(journalDirectory);
-        ReadOnlyJournal records = ReadOnlyJournal.open(directory);
+        ReadOnlyJournal records = ReadOnlyJournal.open(files.records());
         try {
-            EntrySource snapshot = records.snapshot();
-            Path base = baseIn(journalDirectory);
+            Runnable onDamage = new CheckNote(files)::requestCheck;
+            OptionalLong base = baseIndex(files, journalId, checksBase);
+            if (base.isEmpty() && Files.exists(files.base())) {
+                onDamage.run();
+            }
             ArchivedEntries entries =
-                    new ArchivedEntries(snapshot, records.stat(), DatabasePosition.indexOf(base));
-            return new OpenArchive(
-                    records,
-                    entries,
-                    Timeline.open(entries, journalId, base, HistoryIndex.in(directory)));
-        } catch (StoreException e) {
-            records.close();
-            throw unreadableBase(journalDirectory, e);
+                    new ArchivedEntries(
+                            records.snapshot(),
+                            records.stat(),
+                            base,
+                            new ArchivedEntries.Fallback(
+                                    WholeTree.listIn(files.trees()), journal, onDamage));
+            Timeline timeline =
+                    Timeline.open(
+                            entries,
+                            journalId,
+                            base.isPresent() ? files.base() : noBase(files),
+                            HistoryIndex.in(files.records()));
+            return new OpenArchive(files, journalId, records, entries, timeline, base.isPresent());
         } catch (IOException | RuntimeException e) {
             records.close();
             throw e;
         }
     }
 
-    /** Replaces a failure whose advice is meant for {@code config.db}. */
-    static IOException unreadableBase(Path journalDirectory, StoreException cause) {
-        return cause.reason() == StoreException.Reason.DAMAGED
-                ? new IOException(baseIn(journalDirectory) + " is damaged", cause)
-                : cause;
+    /** A file that does not exist stands for the empty tree. */
+    private static Path noBase(ArchiveFiles files) {
+        return files.directory().resolve(".no-base");
+    }
+
+    /** Empty if the base is missing or damaged. */
+    private static OptionalLong baseIndex(ArchiveFiles files, UUID journalId, boolean checksRows)
+            throws IOException {
+        DatabasePosition position;
+        try {
+            position =
+                    checksRows
+                            ? DatabaseOrigin.requireIntact(files.base()).position()
+                            : DatabasePosition.of(files.base()).orElse(DatabasePosition.NONE);
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.DAMAGED) {
+                throw e;
+            }
+            return OptionalLong.empty();
+        }
+        if (position.journalId().isPresent() && !position.follows(journalId)) {
+            throw new IOException(files.base() + " belongs to another journal");
+        }
+        return position.follows(journalId)
+                ? OptionalLong.of(position.appliedIndex())
+                : OptionalLong.empty();
     }
 
     /**
-     * Opens the archive of a journal if it has one that can be opened. The recent history must not
-     * depend on it; the daemon reports an archive that it cannot open.
+     * Replaces the base by the tree after the first entry from an index on. It never lies within a
+     * gap, whose trees are unknown.
+     *
+     * @return false if there is no such entry
      */
-    public static Optional<OpenArchive> find(Path journalDirectory, UUID journalId) {
-        try {
-            return isIn(journalDirectory)
-                    ? Optional.of(of(journalDirectory, journalId))
-                    : Optional.empty();
-        } catch (IOException | IllegalArgumentException e) {
-            LOG.debug("the history begins with the journal", e);
-            return Optional.empty();
+    boolean advanceBase(long index, ProgressListener progress) throws IOException {
+        long last;
+        try (ArchivedEntries.Reader reader = entries.reader(timeline.baseIndex() + 1, null)) {
+            Entry entry = reader.next();
+            while (entry != null && entry.index() < index) {
+                entry = reader.next();
+            }
+            if (entry == null) {
+                return false;
+            }
+            last = entry.index();
         }
+        if (hasBase) {
+            DatabaseRebuild.run(files.base(), files.base(), entries, journalId, last, progress);
+        } else {
+            try (Timeline unindexed = Timeline.open(entries, journalId, noBase(files), null)) {
+                unindexed.rebuild(files.base(), last, List.of(), progress);
+            }
+        }
+        return true;
     }
 
     /** Whether history before its base was recorded, and has been deleted. */
@@ -145,7 +149,7 @@ public record OpenArchive(ReadOnlyJournal records, ArchivedEntries entries, Time
      * may have given other entries the indexes of archived ones.
      */
     public boolean matches(EntrySource journal) throws IOException {
-        long last = entries.lastIndex();
+        long last = entries.lastArchivedIndex();
         if (last < journal.firstIndex() || last > journal.lastIndex()) {
             return last <= journal.lastIndex();
         }

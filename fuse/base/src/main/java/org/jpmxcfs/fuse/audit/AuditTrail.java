@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.audit.KnownHashes.Known;
 import org.jpmxcfs.fuse.audit.KnownHashes.News;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
@@ -72,11 +73,10 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                     "audit",
                     PERIOD_NANOS,
                     this::advanceAll,
-                    (reason, failure) ->
-                            LOG.warn(
-                                    "the hash chain cannot be extended, trying again: {}",
-                                    reason,
-                                    failure));
+                    (reason, failure) -> {
+                        LOG.warn("the audit trail has failed, trying again: {}", reason);
+                        LOG.debug("the audit trail has failed", failure);
+                    });
 
     // Used only by the thread, except for volatile fields.
     private AuditChain chain; // null before the first run
@@ -198,9 +198,8 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         }
         advance();
         for (Redaction redaction : due) {
-            RedactionRun run = new RedactionRun(redaction, harmlessLength);
-            RedactionRun.Result result =
-                    run.run(data, journal, materializer, chain, archive, this::restAsLong);
+            RedactionRun run = new RedactionRun(redaction, harmlessLength, done.has(redaction));
+            RedactionRun.Result result = carryOut(redaction, run);
             if (result == RedactionRun.Result.TOO_EARLY) {
                 awaited.remove(redaction.id());
                 return false;
@@ -223,7 +222,9 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                 return false;
             }
             done.add(redaction, run.indexes(), run.texts());
-            archive.noteRedacted(redaction.id());
+            if (run.archiveFailure().isEmpty()) {
+                archive.noteRedacted(redaction.id());
+            }
             removedTexts = done.texts();
             LOG.info(
                     "contents of {} were removed from the history: {}",
@@ -231,6 +232,20 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                     Plural.of(run.indexes().size(), "entry"));
         }
         return true;
+    }
+
+    private RedactionRun.Result carryOut(Redaction redaction, RedactionRun run) throws IOException {
+        try {
+            return run.run(data, journal, materializer, chain, archive, this::restAsLong);
+        } catch (IOException e) {
+            throw new IOException(
+                    "the redaction of %s is waiting%s: %s"
+                            .formatted(
+                                    redaction.path(),
+                                    run.archiveFailure().isPresent() ? " for the archive" : "",
+                                    FailureText.of(e)),
+                    e);
+        }
     }
 
     /** Deletes what commands have kept of the files while they had the contents. */
@@ -269,6 +284,21 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     void advance() throws IOException {
         if (chain == null) {
             known = KnownHashes.of(data);
+            if (known.damagedFile().isPresent()) {
+                LossNote.report(
+                        data,
+                        known.damagedFile().get()
+                                + " was damaged, so the hashes that it held are forgotten",
+                        Instant.now());
+                known.save();
+            }
+            AuditChain.setAsideIfUnreadable(data.journal(), Instant.now())
+                    .ifPresent(
+                            file ->
+                                    LossNote.report(
+                                            data,
+                                            file + " was damaged, so a new hash chain begins",
+                                            Instant.now()));
             chain = AuditChain.open(data.journal(), journal);
         }
         long last = Math.min(materializer.tree().appliedIndex(), journal.syncedIndex());

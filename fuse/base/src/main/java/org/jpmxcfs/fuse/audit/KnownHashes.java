@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -39,6 +40,7 @@ public final class KnownHashes {
     private final Path file;
     private final TreeMap<String, Known> byHour = new TreeMap<>();
     private boolean hasNewNode;
+    private boolean isDamaged;
 
     /**
      * A hash that a node remembers.
@@ -92,12 +94,18 @@ public final class KnownHashes {
     public static KnownHashes of(DataDirectory data) throws IOException {
         KnownHashes hashes = new KnownHashes(AuditChain.directoryIn(data.journal()).resolve(FILE));
         if (Files.exists(hashes.file)) {
-            Stored stored = StatusJson.read(Files.readAllBytes(hashes.file), Stored.class);
-            if (stored.known() != null) {
-                stored.known().stream().filter(Known::isWhole).forEach(hashes::add);
-            }
+            Optional<Stored> stored = StatusJson.findIn(hashes.file, Stored.class);
+            hashes.isDamaged = stored.isEmpty();
+            stored.map(Stored::known).orElse(List.of()).stream()
+                    .filter(known -> known != null && known.isWhole())
+                    .forEach(hashes::add);
         }
         return hashes;
+    }
+
+    /** The file, if it is damaged. No hash is known then. */
+    Optional<Path> damagedFile() {
+        return Optional.of(file).filter(damaged -> isDamaged);
     }
 
     /**

@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.audit;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.log.FileIdentity;
 
@@ -17,10 +16,7 @@ import org.jpmxcfs.log.FileIdentity;
 public record PastRevision(List<FileIdentity> files, int redactionCount) {
     public static PastRevision of(DataDirectory data) throws IOException {
         List<FileIdentity> files =
-                Stream.of(
-                                data.base(),
-                                OpenArchive.baseIn(data.journal()),
-                                OpenArchive.gapFileIn(data.journal()))
+                Stream.of(data.base(), data.archive().base(), data.archive().gapNote())
                         .map(FileIdentity::of)
                         .toList();
         return new PastRevision(files, RedactedEntries.of(data).count());

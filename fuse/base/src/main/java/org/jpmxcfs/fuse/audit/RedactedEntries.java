@@ -53,9 +53,7 @@ public final class RedactedEntries {
         Path file = AuditChain.directoryIn(data.journal()).resolve(FILE);
         // If it is damaged, the redactions are carried out again.
         Optional<Stored> stored =
-                Files.exists(file)
-                        ? StatusJson.find(Files.readAllBytes(file), Stored.class)
-                        : Optional.empty();
+                Files.exists(file) ? StatusJson.findIn(file, Stored.class) : Optional.empty();
         return new RedactedEntries(file, stored.map(Stored::redacted).orElse(List.of()));
     }
 

@@ -7,6 +7,8 @@ import static java.util.stream.Collectors.toSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -14,10 +16,11 @@ import java.util.function.LongPredicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.archive.Archive;
-import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.audit.Redaction.FileVersion;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -32,6 +35,7 @@ import org.jpmxcfs.materializer.history.ArchivedEntries;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.ContentRemoval;
+import org.jpmxcfs.materializer.sqlite.StoreException;
 
 /**
  * Removes contents and texts from the ended segments of this node's journal, from its archive, and
@@ -45,6 +49,8 @@ final class RedactionRun {
     private final TextRemoval texts;
     private final SortedSet<Long> ofContents = new TreeSet<>(); // entries that lose their content
     private final SortedSet<Long> ofTexts = new TreeSet<>();
+    private final boolean isJournalDone;
+    private IOException archiveFailure; // null without one
     private long readIndex; // the last entry that the run has read
     private boolean isTransferTouched; // of the transfer that is being read
 
@@ -56,7 +62,9 @@ final class RedactionRun {
         INTERRUPTED
     }
 
-    RedactionRun(Redaction redaction, ToIntFunction<String> harmlessLength) {
+    /** With {@code isJournalDone}, it is repeated for the archive, and fails if that fails. */
+    RedactionRun(Redaction redaction, ToIntFunction<String> harmlessLength, boolean isJournalDone) {
+        this.isJournalDone = isJournalDone;
         this.redaction = redaction;
         this.harmlessLength = harmlessLength;
         this.texts = new TextRemoval(redaction.texts() == null ? List.of() : redaction.texts());
@@ -81,8 +89,7 @@ final class RedactionRun {
             throws IOException {
         Consumer<Entry> ofRecord =
                 record -> ArchivedEntries.entryIn(record).ifPresent(this::findContent);
-        if (!archive.edit(
-                (records, ofRecords) -> read(records, firstOf(records), ofRecord, pace))) {
+        if (!edit(archive, (records, of) -> readIntact(records, ofRecord, range -> {}, pace))) {
             return Result.INTERRUPTED;
         }
         List<JournalStat.SegmentStat> segments = journal.stat().segments();
@@ -108,19 +115,72 @@ final class RedactionRun {
             removeFromStates(data, materializer);
             // After the journal, from which the archive may have copied entries meanwhile.
             return isDone
-                            && archive.edit(
-                                    (records, of) -> removeFromArchive(data, records, of, pace))
+                            && edit(
+                                    archive,
+                                    (records, of) ->
+                                            removeFromArchive(data, archive, records, of, pace))
                     ? Result.DONE
                     : Result.INTERRUPTED;
         }
     }
 
-    private long firstOf(ChronicleJournal records) {
-        return records.firstIndexSince(redaction.sinceMillis());
+    /** Why the run has left the archive as it was; empty if it has not. */
+    Optional<IOException> archiveFailure() {
+        return Optional.ofNullable(archiveFailure);
+    }
+
+    /** A failure of the archive must not keep a content in the journal. */
+    private boolean edit(Archive archive, Archive.Edit edit) throws IOException {
+        try {
+            return archiveFailure != null || archive.edit(edit);
+        } catch (IOException e) {
+            archiveFailure = e;
+            if (isJournalDone) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    /**
+     * Reads the segments of the archive that can hold a content, each up to its damage. A damaged
+     * one is redacted once it is repaired or put back.
+     */
+    private boolean readIntact(
+            ChronicleJournal records,
+            Consumer<Entry> receiver,
+            Consumer<EntryRange> onDamage,
+            LongPredicate pace)
+            throws IOException {
+        long first = records.firstIndexSince(redaction.sinceMillis());
+        NavigableSet<Long> starts = new TreeSet<>(List.of(records.lastIndex() + 1));
+        records.stat().segments().forEach(segment -> starts.add(segment.firstIndex()));
+        for (long end : starts.subSet(first, false, records.lastIndex() + 1, true)) {
+            try {
+                if (!read(records.snapshot(end - 1), first, receiver, pace)) {
+                    return false;
+                }
+            } catch (JournalException e) {
+                requireDamage(e);
+                onDamage.accept(new EntryRange(first, end - 1));
+            }
+            first = end;
+        }
+        return true;
+    }
+
+    private static void requireDamage(JournalException failure) throws JournalException {
+        if (failure.reason() != JournalException.Reason.DAMAGED) {
+            throw failure;
+        }
     }
 
     private boolean removeFromArchive(
-            DataDirectory data, ChronicleJournal records, AuditChain chain, LongPredicate pace)
+            DataDirectory data,
+            Archive archive,
+            ChronicleJournal records,
+            AuditChain chain,
+            LongPredicate pace)
             throws IOException {
         UnaryOperator<Entry> edit =
                 record ->
@@ -134,12 +194,28 @@ final class RedactionRun {
                         edited.add(record.index());
                     }
                 };
-        if (!read(records, firstOf(records), find, pace)) {
+        if (!readIntact(
+                records,
+                find,
+                range -> edited.subSet(range.first(), range.last() + 1).clear(),
+                pace)) {
             return false;
         }
         chain.removeContents(records, edited);
-        boolean isDone = records.rewrite(redaction.sinceMillis(), edit, pace);
-        removeFromStates(OpenArchive.recordsIn(data.journal()), OpenArchive.baseIn(data.journal()));
+        boolean isDone = true;
+        try {
+            isDone = records.rewrite(redaction.sinceMillis(), edit, pace);
+        } catch (JournalException e) {
+            requireDamage(e);
+        }
+        archive.editTrees(edit);
+        try {
+            removeFromStates(data.archive().records(), data.archive().base());
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.DAMAGED) {
+                throw e;
+            }
+        }
         return isDone;
     }
 

@@ -165,9 +165,14 @@ public final class DataDirLock implements AutoCloseable {
     }
 
     private static boolean isLocked(Path path) {
-        OptionalInt lock = Libc.lock(path.toString());
-        lock.ifPresent(Libc::close);
-        return lock.isEmpty() && Files.exists(path);
+        try {
+            OptionalInt lock = Libc.lockOrFail(path.toString());
+            lock.ifPresent(Libc::close);
+            return lock.isEmpty();
+        } catch (IOException cannotBeOpened) {
+            // Nobody holds it on a read-only file system. An ordinary user cannot tell.
+            return Files.exists(path) && !Files.isReadable(path);
+        }
     }
 
     /** Notes the mount point, for {@link #mountPoint}. */
@@ -309,7 +314,7 @@ public final class DataDirLock implements AutoCloseable {
     }
 
     /** The id of another process that has a lock of this type: {@code FLOCK} or {@code POSIX}. */
-    static Optional<String> holder(Path file, String type) {
+    public static Optional<String> holder(Path file, String type) {
         long self = ProcessHandle.current().pid();
         // A line is "1: FLOCK ADVISORY WRITE 1234 08:01:56789 0 EOF"; "->" marks a waiting process.
         try (Stream<String> lines = Files.lines(LOCKS)) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.ArchiveFiles;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.JournalFiles;
 import org.jpmxcfs.materializer.history.HistoryIndex;
@@ -28,6 +29,15 @@ public record DataDirectory(Path path) {
 
     public Path journal() {
         return path.resolve("journal");
+    }
+
+    public ArchiveFiles archive() {
+        return new ArchiveFiles(journal());
+    }
+
+    /** Names the journal if it has an archive, so that the loss of that directory is noticed. */
+    public Path archiveMark() {
+        return path.resolve(".archived");
     }
 
     /** The history as objects and settings. It goes wherever the journal and its index go. */
@@ -160,19 +170,23 @@ public record DataDirectory(Path path) {
     }
 
     /** The limits of the history that were last in force; missing for the default ones. */
-    Path historyLimits() {
+    public Path historyLimits() {
         return path.resolve("history-limits");
     }
 
     /** Dated copies of trees and journals, and stray files: they are kept as they were found. */
     public List<Path> keptCopies() throws IOException {
-        try (Stream<Path> files = Files.list(path)) {
-            return Stream.concat(
-                            files.filter(file -> DatedCopy.isOne(file) || file.equals(stray())),
-                            JournalFiles.keptIn(journal()).stream())
-                    .sorted()
-                    .toList();
+        List<Path> kept = new ArrayList<>(JournalFiles.keptIn(journal()));
+        kept.addAll(JournalFiles.keptIn(archive().records()));
+        for (Path directory : List.of(path, journal(), archive().directory())) {
+            if (Files.isDirectory(directory)) {
+                try (Stream<Path> files = Files.list(directory)) {
+                    files.filter(file -> DatedCopy.isOne(file) || file.equals(stray()))
+                            .forEach(kept::add);
+                }
+            }
         }
+        return kept.stream().distinct().sorted().toList();
     }
 
     /** What was found in the bare mount point. */

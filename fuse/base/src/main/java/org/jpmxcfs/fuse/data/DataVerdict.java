@@ -122,7 +122,8 @@ record DataVerdict(
     private static Action ofMember(
             DataFacts found, RaftMember member, boolean fits, boolean isLoss) {
         boolean isUsable = found.database() == DatabaseVerdict.USABLE;
-        if (fits && !isLoss) {
+        // The cut keeps it from voting until the others have sent those entries again.
+        if (fits && (!isLoss || member.canRejoin())) {
             return isUsable ? Action.CONTINUE : Action.REBUILD;
         }
         if (!isUsable && member.canRejoin()) {
@@ -164,6 +165,21 @@ record DataVerdict(
                 member.map(raft -> Math.max(raft.markIndex(), journal.committedIndex()))
                         .orElse(Long.MAX_VALUE);
         return Math.min(committed, journal.lastIndex());
+    }
+
+    /**
+     * Whether damage has hit entries that Raft needs, and that other members can send again. The
+     * member then goes back to the tree before the damage, and so keeps its history.
+     */
+    boolean mustGoBack() {
+        boolean isUnopenable =
+                facts.database() == DatabaseVerdict.USABLE && facts.databaseIndex().isEmpty();
+        return (action == Action.REFUSE || action == Action.REJOIN)
+                && facts.member()
+                        .filter(raft -> raft.canRejoin() && !raft.isReplacing())
+                        .isPresent()
+                && !facts.journal().gaps().isEmpty()
+                && !isUnopenable;
     }
 
     /** The last entry of the journal after the cut. */

@@ -11,7 +11,7 @@ import org.jpmxcfs.log.util.FileTree;
  * the highest to the lowest:
  *
  * <ol>
- *   <li>{@link Retention} deletes the oldest entries so that {@link #reserveBytes} stay free.
+ *   <li>Retention deletes the oldest entries so that {@link #reserveBytes} stay free.
  *   <li>The view and the index stop growing halfway between the two other limits.
  *   <li>When the disk {@linkplain #isFull is full}, changes wait while the history is given up.
  * </ol>
@@ -61,13 +61,17 @@ public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, lo
     }
 
     /** As {@link #isFull()}, but with only two system calls while there is plenty of space. */
-    static boolean isFull(DataDirectory data) {
+    public static boolean isFull(DataDirectory data) {
         long plentyBytes = LEFT_TO_PMXCFS_BYTES + WORKING_BYTES + data.database().toFile().length();
         return data.journal().toFile().getUsableSpace() < plentyBytes && of(data).isFull();
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return freeBytes < fullBytes();
+    }
+
+    public boolean isOfObserver() {
+        return foreignBytes > 0;
     }
 
     private long fullBytes() {
@@ -75,11 +79,11 @@ public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, lo
     }
 
     /** The same disk with some of its used space counted as free. */
-    DiskLimits plusFree(long bytes) {
+    public DiskLimits plusFree(long bytes) {
         return new DiskLimits(totalBytes, freeBytes + bytes, databaseBytes, foreignBytes);
     }
 
-    long tenthBytes() {
+    public long tenthBytes() {
         return totalBytes / RESERVE_PART;
     }
 
@@ -98,7 +102,7 @@ public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, lo
     }
 
     /** Whether a copy of the database fits without filling the disk for other programs. */
-    boolean hasSpaceForBase() {
+    public boolean hasSpaceForBase() {
         return freeBytes > databaseBytes + WORKING_BYTES / 8;
     }
 }

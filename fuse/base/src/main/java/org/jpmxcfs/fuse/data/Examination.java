@@ -186,6 +186,10 @@ public final class Examination {
         }
         DataFacts facts = collect(depth, evidence);
         verdict = DataVerdict.of(facts);
+        if (verdict.mustGoBack()) {
+            facts = beforeDamage(facts);
+            verdict = DataVerdict.of(facts);
+        }
         if (!verdict.openGaps().isEmpty() && verdict.keepsJournal() && !verdict.isDatabaseAhead()) {
             verdict = DataVerdict.of(facts.withFilled(bridge(depth)));
         }
@@ -228,14 +232,9 @@ public final class Examination {
             obstacle = survey.fault();
             survey.checkAfter(rebuiltIndex.orElse(JournalSurvey.NEWEST_ONLY));
         }
-        // In the usual case, Raft itself reads the entries after a member's outline.
-        boolean isUsualStart =
-                depth == Depth.START
-                        && rebuiltIndex.isEmpty()
-                        && survey.inventory().gaps().isEmpty();
         if (depth == Depth.WHOLE) {
             survey.checkAfter(-1);
-        } else if (member.isPresent() && !isUsualStart) {
+        } else if (member.isPresent()) { // Raft reads the entries from its outline on
             survey.checkAfter(member.get().outlinedIndex() - 1);
         }
         return new DataFacts(
@@ -246,6 +245,38 @@ public final class Examination {
                 List.of(),
                 evidence,
                 member);
+    }
+
+    /** The facts of a member with the tree before the first gap that Raft would read. */
+    private DataFacts beforeDamage(DataFacts facts) throws IOException {
+        RaftMember raft = member.orElseThrow();
+        long last = lastBeforeGapFrom(raft.outlinedIndex());
+        if (last < raft.outlinedIndex()) { // so the outline is void
+            survey.checkAfter(raft.markIndex());
+            last = lastBeforeGapFrom(raft.markIndex() + 1);
+        }
+        OptionalLong rebuiltIndex =
+                survey.rebuild(Math.min(last, DataVerdict.finalIndex(survey.inventory(), member)));
+        return new DataFacts(
+                facts.database() == DatabaseVerdict.USABLE
+                        ? DatabaseVerdict.DAMAGED
+                        : facts.database(),
+                OptionalLong.empty(),
+                survey.inventory(),
+                rebuiltIndex,
+                List.of(),
+                new DataFacts.Evidence(
+                        Math.max(facts.evidence().syncedIndex(), facts.coveredIndex().orElse(0)),
+                        facts.evidence().isStopped()),
+                member);
+    }
+
+    private long lastBeforeGapFrom(long index) {
+        return survey.inventory().gaps().stream()
+                .filter(gap -> gap.isOpenEnded() || (gap.hasEntries() && gap.last() >= index))
+                .mapToLong(gap -> gap.first() - 1)
+                .findFirst()
+                .orElse(survey.inventory().lastIndex());
     }
 
     private DataFacts.Evidence evidence(UUID journal) {

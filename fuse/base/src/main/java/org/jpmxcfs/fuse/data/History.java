@@ -64,7 +64,7 @@ public record History(
     }
 
     /** These limits, each raised to that of the others. */
-    History atLeast(History others) {
+    public History atLeast(History others) {
         return new History(
                 age.compareTo(others.age) < 0 ? others.age : age,
                 Math.max(bytes, others.bytes),
@@ -91,7 +91,7 @@ public record History(
                 + (bytes % (1L << 30) == 0 ? (bytes >> 30) + "GiB" : (bytes >> 20) + "MiB");
     }
 
-    long segmentBytes() {
+    public long segmentBytes() {
         return Math.min(segmentBytesMax, bytes / SLACK);
     }
 
@@ -118,13 +118,13 @@ public record History(
     }
 
     /** How long a clock has to run without being set before it decides what is too old. */
-    Duration steadyTime() {
+    public Duration steadyTime() {
         Duration part = age.dividedBy(SLACK);
         return part.compareTo(CLOCK_STEADY_MAX) < 0 ? part : CLOCK_STEADY_MAX;
     }
 
     /** Index of the first entry to keep; a time of 0 keeps old entries. */
-    long firstIndexToKeep(JournalStat journal, long nowMillis, long spaceBytes) {
+    public long firstIndexToKeep(JournalStat journal, long nowMillis, long spaceBytes) {
         return Math.max(firstYoung(journal, nowMillis), firstInSize(journal, bytesMax(spaceBytes)));
     }
 
@@ -132,25 +132,25 @@ public record History(
      * How much a journal may take so that the reserve of its disk stays free. Above {@link
      * #scarceBytes} a whole tenth of the disk does.
      */
-    long spaceBytes(JournalStat journal, DiskLimits disk) {
+    public long spaceBytes(JournalStat journal, DiskLimits disk) {
         long availableBytes = journal.diskBytes() + disk.freeBytes();
         long most = Math.max(0, availableBytes - disk.reserveBytes());
         return Math.min(most, Math.max(scarceBytes, availableBytes - disk.tenthBytes()));
     }
 
     /** The most that the journal may take. A disk without space still leaves it two segments. */
-    long bytesMax(long spaceBytes) {
+    public long bytesMax(long spaceBytes) {
         return Math.min(bytes, Math.max(2 * segmentBytes(), spaceBytes));
     }
 
     /** How much of the space the archive may take. The journal keeps an eighth, or all the rest. */
-    long archiveBytesMax(long spaceBytes) {
+    public long archiveBytesMax(long spaceBytes) {
         long allBytes = Math.min(bytes, spaceBytes);
         return allBytes - 2 * allBytes / SLACK;
     }
 
     /** A segment is as old as its newest entry, just before the next segment. */
-    long firstYoung(JournalStat journal, long nowMillis) {
+    public long firstYoung(JournalStat journal, long nowMillis) {
         List<SegmentStat> segments = journal.segments();
         long[] started = startedMillis(segments, nowMillis);
         long limitMillis = nowMillis - age.toMillis();
@@ -181,10 +181,20 @@ public record History(
         return started;
     }
 
+    /** Whether so many bytes make a size limit delete segments. */
+    public static boolean isNearlyFilled(long usedBytes, long bytesMax) {
+        return usedBytes > bytesMax - bytesMax / SLACK;
+    }
+
+    /** The size limit whose deletions leave about so many bytes. */
+    public static long limitThatKeeps(long keptBytes) {
+        return keptBytes * SLACK / (SLACK - FREE_AFTER_DROP);
+    }
+
     private long firstInSize(JournalStat journal, long bytesMax) {
         List<SegmentStat> segments = journal.segments();
         long left = journal.diskBytes();
-        if (left <= bytesMax - bytesMax / SLACK) {
+        if (!isNearlyFilled(left, bytesMax)) {
             return journal.firstIndex();
         }
         int first = 0;

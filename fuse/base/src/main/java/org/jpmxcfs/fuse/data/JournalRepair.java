@@ -64,7 +64,8 @@ final class JournalRepair {
         }
         kept.addAll(files.setUnusableAside(now));
         if (verdict.cut().isPresent()) {
-            kept.addAll(files.cut(verdict.cut().get(), now));
+            Gap cut = verdict.cut().get();
+            kept.addAll(files.cut(cut.withPowerCut(verdict.isCutUnsynced()), now));
         }
         if (!verdict.facts().filled().isEmpty()) {
             fill(verdict.facts().filled(), examination.bridges(), marks);
@@ -96,6 +97,12 @@ final class JournalRepair {
                                         bridge.firstIndex() <= reached
                                                 && reached < bridge.lastIndex())) {
             Backups.exchange(data.rebuilt(), data.database(), now).ifPresent(kept::add);
+        }
+        // A member's database must not be ahead of its journal. The next start rebuilds it.
+        if (verdict.facts().member().isPresent()
+                && verdict.action() == DataVerdict.Action.REBUILD
+                && reached > verdict.journalEnd()) {
+            Backups.setAside(data.database(), now).ifPresent(kept::add);
         }
         // The journal will reuse indexes that the database holds, and must not seem to continue it.
         if (verdict.isDatabaseAhead()) {

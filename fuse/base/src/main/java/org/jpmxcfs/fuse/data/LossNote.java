@@ -13,42 +13,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What recoveries have lost, a line each. {@code health} reports the last one until the file is
- * deleted.
+ * What damage has cost, a line each. {@code health} reports the last one until the file is deleted.
  */
 public final class LossNote {
     private static final Logger LOG = LoggerFactory.getLogger(LossNote.class);
 
     private final Path file;
-    private final Optional<String> text;
 
-    private LossNote(Path file, Optional<String> text) {
+    private LossNote(Path file) {
         this.file = file;
-        this.text = text;
     }
 
     public static LossNote in(DataDirectory data) {
-        Path file = data.lossNote();
-        try {
-            return new LossNote(
-                    file, Files.readString(file).lines().reduce((earlier, later) -> later));
-        } catch (IOException none) {
-            return new LossNote(file, Optional.empty());
-        }
+        return new LossNote(data.lossNote());
     }
 
-    /** Records a loss. A failure to do so must not prevent the start. */
+    /** Records the loss of a recovery. */
     static void write(DataDirectory data, String loss, Instant now) {
-        String line =
+        append(
+                data,
                 "the recovery of %tF %<tT was incomplete: %s%n"
-                        .formatted(now.atZone(ZoneId.systemDefault()), loss);
+                        .formatted(now.atZone(ZoneId.systemDefault()), loss));
+    }
+
+    /** Records and logs a loss that a running daemon has found. */
+    public static void report(DataDirectory data, String loss, Instant now) {
+        LOG.warn(loss);
+        append(
+                data,
+                "%s (found on %tF %<tT)%n".formatted(loss, now.atZone(ZoneId.systemDefault())));
+    }
+
+    /** A failure must not prevent the start. */
+    private static void append(DataDirectory data, String line) {
         try {
             Files.writeString(
                     data.lossNote(), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             DurableFiles.sync(data.lossNote());
         } catch (IOException e) {
             LOG.warn(
-                    "cannot save the warning about the incomplete recovery in {}: {}",
+                    "cannot save the warning about a loss in {}: {}",
                     data.lossNote(),
                     FailureText.of(e));
         }
@@ -56,7 +60,20 @@ public final class LossNote {
 
     /** The loss, with the way to acknowledge it. */
     public Optional<String> warning() {
-        return text.filter(loss -> Files.exists(file))
-                .map(loss -> "%s; check the configuration, then delete %s".formatted(loss, file));
+        return Files.exists(file)
+                ? lastLine()
+                        .map(
+                                loss ->
+                                        "%s; check the configuration, then delete %s"
+                                                .formatted(loss, file))
+                : Optional.empty();
+    }
+
+    private Optional<String> lastLine() {
+        try {
+            return Files.readString(file).lines().reduce((earlier, later) -> later);
+        } catch (IOException unreadable) {
+            return Optional.of("the note of a loss cannot be read");
+        }
     }
 }

@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.data.NodeState.Configured;
 import org.jpmxcfs.fuse.data.NodeState.Joining;
 import org.jpmxcfs.fuse.data.NodeState.Member;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 
@@ -105,15 +106,20 @@ public record NodeRecord(
 
     private static <T> T read(Path file, Class<T> type, T otherwise) throws IOException {
         try {
-            return JSON.readValue(Files.readAllBytes(file), type);
+            byte[] bytes =
+                    SystemError.unlessBadBlock(file, () -> Files.readAllBytes(file))
+                            .orElseThrow(() -> new UserException(unreadable(file, "a bad block")));
+            return JSON.readValue(bytes, type);
         } catch (NoSuchFileException none) {
             return otherwise;
         } catch (JsonProcessingException damaged) {
-            throw new UserException(
-                    "%s cannot be read (%s): use the jpmxcfs version that wrote this file, or delete it; the state of the node is then derived from the other files in the data directory"
-                            .formatted(file, damaged.getOriginalMessage()),
-                    damaged);
+            throw new UserException(unreadable(file, damaged.getOriginalMessage()), damaged);
         }
+    }
+
+    private static String unreadable(Path file, String reason) {
+        return "%s cannot be read (%s): use the jpmxcfs version that wrote this file, or delete it; the state of the node is then derived from the other files in the data directory"
+                .formatted(file, reason);
     }
 
     /**

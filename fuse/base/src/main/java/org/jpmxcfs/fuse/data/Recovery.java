@@ -15,6 +15,7 @@ import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -234,6 +235,11 @@ public final class Recovery {
     }
 
     private String reasonToRebuild() {
+        if (marks.isPresent()
+                && examination.origin().position().appliedIndex()
+                        > examination.verdict().journalEnd()) {
+            return data.database() + " was newer than the damaged journal";
+        }
         return data.database()
                 + switch (examination.origin().kind()) {
                     case MISSING -> " was missing";
@@ -272,6 +278,13 @@ public final class Recovery {
             }
             noteLoss();
             return new JournalRepair(data, examination, clock.instant()).run(marks);
+        } catch (IOException e) {
+            if (e instanceof UserException || !SystemError.isDiskFull(e)) {
+                throw e;
+            }
+            throw new UserException(
+                    "the disk of %s has no space for the repair, which copies config.db and each damaged segment: free some space, and run it again"
+                            .formatted(data.journal()));
         } finally {
             Backups.discard(rebuilt);
         }
@@ -364,7 +377,10 @@ public final class Recovery {
             String changes =
                     done.difference().isEmpty()
                             ? "no row differs."
-                            : done.text(wanted.find(CorosyncConf.PATH) != null);
+                            : cause.isDatabaseAhead()
+                                    ? "its newer changes were recorded as entries %d to %d."
+                                            .formatted(done.firstIndex(), done.lastIndex())
+                                    : done.text(wanted.find(CorosyncConf.PATH) != null);
             String kept = exchange();
             notices.accept(database + " was " + reason + ": " + changes + kept);
             leftOut.forEach(line -> notices.accept(database + ": " + line));

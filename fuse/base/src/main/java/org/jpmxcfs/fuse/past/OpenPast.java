@@ -2,34 +2,24 @@ package org.jpmxcfs.fuse.past;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
-import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
-import org.jpmxcfs.transport.raft.node.MarkFile;
 
 /**
- * The open history of a data directory. The daemon may be running, in this process or another one.
- * Everything that exists at the opening remains available until this is closed, even if the daemon
- * drops old entries meanwhile. One thread.
+ * The past trees of a data directory. Everything that exists at the opening remains available until
+ * this is closed, even if the daemon drops old entries meanwhile. One thread.
  */
-public record OpenPast(ReadOnlyJournal journal, Optional<OpenArchive> archive, Timeline timeline)
-        implements AutoCloseable {
-    private static final Duration RECORDED_WITHIN = Duration.ofSeconds(1);
-
+public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoCloseable {
     @FunctionalInterface
     public interface Query<T> {
         T of(OpenPast past) throws IOException;
@@ -37,64 +27,41 @@ public record OpenPast(ReadOnlyJournal journal, Optional<OpenArchive> archive, T
 
     /** Opens the history up to the present. */
     public static OpenPast of(DataDirectory data) throws IOException {
-        return of(data, journal -> finalEntries(journal, data));
+        return of(data, StoredHistory::finalEntries);
     }
 
     /** Opens the history inside a daemon, which knows exactly which entries are final. */
     public static OpenPast upTo(DataDirectory data, long last) throws IOException {
-        return of(data, journal -> journal.snapshot(last)).withUnlockedArchive();
+        return of(data, stored -> stored.journal().snapshot(last)).withUnlockedArchive();
     }
 
     /** Opens the history so that replayers continue with entries that the daemon appends. */
     public static OpenPast following(DataDirectory data) throws IOException {
-        return of(data, journal -> journal).withUnlockedArchive();
+        return of(data, StoredHistory::journal).withUnlockedArchive();
     }
 
-    /** Such a reader may stay open for long, and must not keep the oldest history. */
     private OpenPast withUnlockedArchive() {
-        archive.ifPresent(open -> open.records().unlock());
+        stored.unlockArchive();
         return this;
     }
 
     @FunctionalInterface
     private interface Choice {
-        EntrySource of(ReadOnlyJournal journal) throws IOException;
+        EntrySource of(StoredHistory stored) throws IOException;
     }
 
-    // The journal first: it then keeps its entries, and the base can only become newer.
     private static OpenPast of(DataDirectory data, Choice choice) throws IOException {
-        ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal());
+        StoredHistory stored = StoredHistory.open(data);
         try {
-            Path index = HistoryIndex.in(data.journal());
-            HistoryIndex.newest(index, journal.id(), journal::searchEndFrom);
-            EntrySource entries = choice.of(journal);
-            Timeline timeline = Timeline.open(entries, journal.id(), data.base(), index);
-            Optional<OpenArchive> archive = OpenArchive.find(data.journal(), journal.id());
-            archive.ifPresent(open -> timeline.extendBy(open.timeline()));
-            return new OpenPast(journal, archive, timeline);
+            return new OpenPast(stored, stored.timeline(choice.of(stored.guidedByIndex())));
         } catch (IOException | RuntimeException e) {
-            journal.close();
+            stored.close();
             throw e;
         }
     }
 
-    /**
-     * The entries of a journal that are final. The journal of a cluster member may end with entries
-     * that no majority has confirmed; they may still be replaced, so they are not part of the
-     * history. A member records ten times a second how far the final ones reach. This waits for
-     * that, so that a change which the mount has answered is in the history.
-     */
-    public static EntrySource finalEntries(ReadOnlyJournal journal, DataDirectory data)
-            throws IOException {
-        if (!(NodeState.of(data) instanceof NodeState.Member member) || member.hasServedAlone()) {
-            return journal.snapshot();
-        }
-        // Before the first record, all entries that the node brought into the cluster or received
-        // from it are final.
-        long brought = MarkFile.open(data.mark()).mark().index();
-        long last = journal.lastIndex();
-        Polling.await(RECORDED_WITHIN, () -> last <= Math.max(brought, journal.committedIndex()));
-        return journal.snapshot(Math.max(brought, journal.committedIndex()));
+    public ReadOnlyJournal journal() {
+        return stored.journal();
     }
 
     public PastState at(Moment moment, ProgressListener progress) throws IOException {
@@ -126,8 +93,8 @@ public record OpenPast(ReadOnlyJournal journal, Optional<OpenArchive> archive, T
 
     /** Whether the newest change was made on a node without a cluster. */
     public boolean isAlone() throws IOException {
-        long last = journal.lastIndex();
-        return last >= journal.firstIndex() && journal.entry(last, null).origin() == 0;
+        long last = journal().lastIndex();
+        return last >= journal().firstIndex() && journal().entry(last, null).origin() == 0;
     }
 
     /**
@@ -162,16 +129,11 @@ public record OpenPast(ReadOnlyJournal journal, Optional<OpenArchive> archive, T
      */
     public long writeTo(Path database, Moment moment, ProgressListener progress)
             throws IOException {
-        return timeline.writeTo(database, moment.index(timeline), journal.id(), progress);
+        return timeline.writeTo(database, moment.index(timeline), journal().id(), progress);
     }
 
     @Override
     public void close() throws IOException {
-        try (journal;
-                timeline) {
-            if (archive.isPresent()) {
-                archive.get().close();
-            }
-        }
+        stored.close();
     }
 }

@@ -256,7 +256,7 @@ public record NodeStatus(
                             add(notes, "", cluster.fencingRisk());
                         });
         if (journal != null) {
-            add(notes, "the hash chain cannot be extended: ", journal.auditTrouble);
+            add(notes, "the audit trail has failed: ", journal.auditTrouble);
             add(notes, "old entries cannot be deleted: ", journal.retentionTrouble);
             add(notes, "", journal.historyLoss);
             add(

@@ -11,9 +11,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.log.chronicle.SystemError;
 
 /**
  * Records as JSON: a status, and the reports that nodes exchange. Each component is a field of the
@@ -106,5 +109,12 @@ public final class StatusJson {
         } catch (IOException damaged) {
             return Optional.empty();
         }
+    }
+
+    /** As {@link #find}, of a file that exists; also empty if it has a bad block. */
+    public static <T extends Record> Optional<T> findIn(Path file, Class<T> type)
+            throws IOException {
+        return SystemError.unlessBadBlock(file, () -> Files.readAllBytes(file))
+                .flatMap(json -> find(json, type));
     }
 }

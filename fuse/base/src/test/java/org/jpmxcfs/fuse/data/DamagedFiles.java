@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** Ways to damage the files of a data directory. */
-final class DamagedFiles {
+public final class DamagedFiles {
     private static final int HEADER_BYTES = 20;
     private static final int FORMAT_AT = 16;
     private static final int MAGIC_AT = 18;
@@ -21,22 +21,22 @@ final class DamagedFiles {
     private DamagedFiles() {}
 
     /** One record of a journal file. */
-    record Stored(int at, int length, int kind, long index) {}
+    public record Stored(int at, int length, int kind, long index) {}
 
     /** The segments of the journal, oldest first. */
-    static List<Path> segments(Path dataDir) throws IOException {
+    public static List<Path> segments(Path dataDir) throws IOException {
         try (Stream<Path> files = Files.list(dataDir.resolve("journal"))) {
             return files.filter(f -> f.toString().endsWith(".cq4")).sorted().toList();
         }
     }
 
-    static Path newest(Path dataDir) throws IOException {
+    public static Path newest(Path dataDir) throws IOException {
         List<Path> segments = segments(dataDir);
         return segments.get(segments.size() - 1);
     }
 
     /** Entries in a segment, by the marks of their records. */
-    static List<Stored> entries(Path segment) throws IOException {
+    public static List<Stored> entries(Path segment) throws IOException {
         ByteBuffer bytes =
                 ByteBuffer.wrap(Files.readAllBytes(segment)).order(ByteOrder.LITTLE_ENDIAN);
         List<Stored> found = new ArrayList<>();
@@ -53,7 +53,7 @@ final class DamagedFiles {
         return found;
     }
 
-    static void flip(Path file, long at) throws IOException {
+    public static void flip(Path file, long at) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(at);
             int old = bytes.read();
@@ -62,20 +62,20 @@ final class DamagedFiles {
         }
     }
 
-    static void zero(Path file, long from) throws IOException {
+    public static void zero(Path file, long from) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(from);
             bytes.write(new byte[(int) (bytes.length() - from)]);
         }
     }
 
-    static void cut(Path file, long to) throws IOException {
+    public static void cut(Path file, long to) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.setLength(to);
         }
     }
 
-    static void swap(Path one, Path other) throws IOException {
+    public static void swap(Path one, Path other) throws IOException {
         Path between = one.resolveSibling(".between");
         Files.move(one, between);
         Files.move(other, one);
@@ -83,7 +83,7 @@ final class DamagedFiles {
     }
 
     /** Makes the first record of a segment one that a later version wrote. */
-    static void makeNewer(Path segment) throws IOException {
+    public static void makeNewer(Path segment) throws IOException {
         ByteBuffer bytes =
                 ByteBuffer.wrap(Files.readAllBytes(segment)).order(ByteOrder.LITTLE_ENDIAN);
         for (int at = 0; at + HEADER_BYTES <= bytes.limit(); at += 4) {

@@ -9,8 +9,8 @@ import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.DiskSpace;
 
 /** A mounted file system that a test can fill. */
-record SmallDisk(Path path) implements AutoCloseable {
-    static SmallDisk tmpfs(Path parent, int mebibytes) throws IOException {
+public record SmallDisk(Path path) implements AutoCloseable {
+    public static SmallDisk tmpfs(Path parent, int mebibytes) throws IOException {
         return mount(
                 parent,
                 "mount -t tmpfs -o size=" + mebibytes + "m tmpfs disk",
@@ -18,7 +18,7 @@ record SmallDisk(Path path) implements AutoCloseable {
     }
 
     /** Has blocks of 1 KiB, and calls about 2 MiB free that nobody can write. */
-    static SmallDisk smallBlocks(Path parent) throws IOException {
+    public static SmallDisk smallBlocks(Path parent) throws IOException {
         return mount(
                 parent,
                 "truncate -s 100M image && mkfs.ext4 -q -b 1024 -m 0 image && mount -o loop image disk",
@@ -26,7 +26,7 @@ record SmallDisk(Path path) implements AutoCloseable {
     }
 
     /** About 80 MiB of it are for data. */
-    static SmallDisk btrfs(Path parent) throws IOException {
+    public static SmallDisk btrfs(Path parent) throws IOException {
         return mount(
                 parent,
                 "truncate -s 160M image && mkfs.btrfs -q image && mount -o loop image disk",
@@ -40,26 +40,26 @@ record SmallDisk(Path path) implements AutoCloseable {
     }
 
     /** Takes all free space, as another program would, also the space that a sync frees. */
-    void fill() throws IOException {
+    public void fill() throws IOException {
         String script = "for round in 1 2 3; do cat /dev/zero >>disk/ballast; sync -f disk; done";
         assertEquals(0, run(script));
     }
 
     /** As {@link #fill}, and also takes the blocks that are too few for a large write. */
-    void fillToLastBlock() throws IOException {
+    public void fillToLastBlock() throws IOException {
         fill();
         assertEquals(0, run("dd if=/dev/zero of=disk/rest bs=512; sync -f disk"));
     }
 
     /** Takes the free space except for some bytes. */
-    void fillExcept(long bytes) throws IOException {
+    public void fillExcept(long bytes) throws IOException {
         assertEquals(0, run("sync -f disk"));
         long taken = DiskSpace.freeBytes(path) - bytes;
         assertEquals(0, run("head -c " + taken + " /dev/zero >>disk/ballast && sync -f disk"));
     }
 
     /** Keeps the present blocks of all files from being freed. btrfs only. */
-    void snapshot() throws IOException {
+    public void snapshot() throws IOException {
         assertEquals(0, run("btrfs subvolume snapshot -r disk disk/snapshot"));
     }
 

@@ -10,6 +10,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -37,7 +38,7 @@ import org.jpmxcfs.transport.local.LocalSequencer;
 /** Journal and database of a node, opened as a start does, without a mount. */
 public final class StoredNode implements AutoCloseable {
     /** Small segments, so that a few hundred entries fill several. */
-    static final StorageSettings SETTINGS =
+    public static final StorageSettings SETTINGS =
             new StorageSettings(
                     Durability.BATCH,
                     new History(Duration.ofDays(1), 1 << 20),
@@ -47,24 +48,20 @@ public final class StoredNode implements AutoCloseable {
     private static final int FILE_BYTES = 600;
 
     /** What the start has told of. */
-    final List<String> repairs = new ArrayList<>();
+    public final List<String> repairs = new ArrayList<>();
 
-    final Path dataDir;
+    public final Path dataDir;
     public final ChronicleJournal journal;
     public final Materializer materializer;
     public final Archive archive;
     private final LocalSequencer sequencer;
     private final AutoCloseable afterwards;
 
-    private StoredNode(Path dataDir, String bootId, StorageSettings settings) throws IOException {
+    private StoredNode(Path dataDir, String bootId, StorageSettings settings, InstantSource clock)
+            throws IOException {
         this.dataDir = dataDir;
         Recovery.Opened opened =
-                new Recovery(
-                                new DataDirectory(dataDir),
-                                settings,
-                                bootId,
-                                InstantSource.system(),
-                                repairs::add)
+                new Recovery(new DataDirectory(dataDir), settings, bootId, clock, repairs::add)
                         .open(Optional.empty());
         afterwards = opened.afterwards();
         journal = opened.journal();
@@ -76,14 +73,15 @@ public final class StoredNode implements AutoCloseable {
     }
 
     /** An archive that omits log lines with the tag {@code login}. */
-    static Archive archiveOf(
+    public static Archive archiveOf(
             DataDirectory data, ChronicleJournal journal, Materializer materializer) {
         return new Archive(
                 data.base(),
                 journal,
                 materializer,
                 line -> line.tag().equals("login"),
-                () -> RedactedEntries.of(data).ids());
+                () -> RedactedEntries.of(data).ids(),
+                text -> LossNote.report(data, text, Instant.now()));
     }
 
     public static StoredNode open(Path dataDir) throws IOException {
@@ -91,24 +89,30 @@ public final class StoredNode implements AutoCloseable {
     }
 
     public static StoredNode open(Path dataDir, String bootId) throws IOException {
-        return new StoredNode(Files.createDirectories(dataDir), bootId, SETTINGS);
+        return new StoredNode(
+                Files.createDirectories(dataDir), bootId, SETTINGS, InstantSource.system());
+    }
+
+    /** Opens a node whose segments are dated by a clock. */
+    public static StoredNode open(Path dataDir, InstantSource clock) throws IOException {
+        return new StoredNode(Files.createDirectories(dataDir), "boot-1", SETTINGS, clock);
     }
 
     /** A node that does not write its database while changes go on. */
-    static StoredNode withoutTimedFlush(Path dataDir) throws IOException {
+    public static StoredNode withoutTimedFlush(Path dataDir) throws IOException {
         return withoutTimedFlush(dataDir, SETTINGS.history());
     }
 
     /** The same with the segments of other limits. */
-    static StoredNode withoutTimedFlush(Path dataDir, History history) throws IOException {
+    public static StoredNode withoutTimedFlush(Path dataDir, History history) throws IOException {
         StorageSettings settings =
                 new StorageSettings(
                         SETTINGS.durability(), history, SETTINGS.syncWindow(), Duration.ofDays(1));
-        return new StoredNode(dataDir, "boot-1", settings);
+        return new StoredNode(dataDir, "boot-1", settings, InstantSource.system());
     }
 
     /** Writes this many files, each by two entries. */
-    void write(String name, int files) {
+    public void write(String name, int files) {
         for (int i = 0; i < files; i++) {
             Location at = Location.of(name + "-" + i);
             submit(new Mutation.Create(at));
@@ -189,12 +193,12 @@ public final class StoredNode implements AutoCloseable {
     }
 
     /** What the tree holds, as one word. */
-    String digest() {
+    public String digest() {
         return HexFormat.of().formatHex(StateCut.digestOf(materializer.tree()));
     }
 
     /** The text of a file. */
-    String read(String path) {
+    public String read(String path) {
         return read(materializer.tree(), path);
     }
 
@@ -204,7 +208,7 @@ public final class StoredNode implements AutoCloseable {
     }
 
     /** What the death of the process at this moment would leave on the disk. */
-    void copyTo(Path target) throws IOException {
+    public void copyTo(Path target) throws IOException {
         Path markers = target.resolve(dataDir.relativize(data().reached()).toString());
         Files.createDirectories(markers);
         try (Stream<Path> files = Files.list(data().reached())) {
@@ -240,7 +244,7 @@ public final class StoredNode implements AutoCloseable {
     }
 
     /** Runs a statement on a database, as an administrator may do. */
-    static void sql(Path database, String statement) throws SQLException {
+    public static void sql(Path database, String statement) throws SQLException {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database);
                 Statement run = connection.createStatement()) {
             run.execute(statement);

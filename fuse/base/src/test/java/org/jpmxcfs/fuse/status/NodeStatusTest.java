@@ -130,7 +130,7 @@ class NodeStatusTest {
     @Test
     void shouldNoteThatTheAuditTrailDoesNotContinue() throws Exception {
         assertEquals(
-                List.of("the hash chain cannot be extended: disk full"),
+                List.of("the audit trail has failed: disk full"),
                 read("{'journal':{'auditTrouble':'disk full'}}").notes());
         assertEquals(List.of(), read("{'journal':{'lastIndex':1}}").notes());
     }

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.backup.Manifest.Kind;
 import org.jpmxcfs.fuse.backup.Manifest.StoredDirectory;
 import org.jpmxcfs.fuse.backup.Manifest.StoredFile;
@@ -116,7 +115,7 @@ public final class NodeFiles {
         // While it is open, all entries stay; and the state can only become newer.
         try (ReadOnlyJournal open = ReadOnlyJournal.open(data.journal())) {
             // First, so that it does not reach beyond the copy of the journal.
-            if (OpenArchive.isIn(data.journal())) {
+            if (data.archive().exists()) {
                 copyArchive(data);
             }
             copyJournal(data.journal(), Manifest.JOURNAL);
@@ -142,11 +141,11 @@ public final class NodeFiles {
     }
 
     private void copyArchive(DataDirectory data) throws IOException {
-        Path records = OpenArchive.recordsIn(data.journal());
+        Path records = data.archive().records();
         ReadOnlyJournal open = ReadOnlyJournal.open(records);
         try (open) {
             copyJournal(records, Manifest.JOURNAL + data.journal().relativize(records) + '/');
-            for (Path file : OpenArchive.filesBesideRecords(data.journal())) {
+            for (Path file : data.archive().besideRecords()) {
                 if (Files.exists(file)) {
                     copy(file, Manifest.JOURNAL + data.journal().relativize(file), Part.TREE);
                 }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -19,13 +20,11 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DataDirectoryWatch;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.data.Engine;
-import org.jpmxcfs.fuse.data.HistoryReach;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.Recovery;
-import org.jpmxcfs.fuse.data.Retention;
 import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.data.StartDecision.Mode;
 import org.jpmxcfs.fuse.data.StartFacts;
@@ -36,6 +35,8 @@ import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.past.ChangeBounds;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.retention.HistoryReach;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
@@ -189,7 +190,8 @@ final class NodeStorage extends NodePart {
                                 journal,
                                 materializer,
                                 NodeStorage::isLogin,
-                                () -> RedactedEntries.of(config.data()).ids()));
+                                () -> RedactedEntries.of(config.data()).ids(),
+                                text -> LossNote.report(config.data(), text, Instant.now())));
         materializer.beforeInstall(archive::catchUp);
         audit =
                 started(
@@ -295,11 +297,11 @@ final class NodeStorage extends NodePart {
         return watch;
     }
 
-    /** Deletes what is older than the history. */
     AuditTrail audit() {
         return audit;
     }
 
+    /** Deletes what is older than the history. */
     Retention retention() {
         return retention;
     }

@@ -122,9 +122,7 @@ class HealthReportTest {
         add("{'quorate':true,'journal':{'auditTrouble':'no space left'}}");
 
         assertEquals(
-                List.of(
-                        new Finding(
-                                Level.WARNING, "the hash chain cannot be extended: no space left")),
+                List.of(new Finding(Level.WARNING, "the audit trail has failed: no space left")),
                 report.findings());
     }
 

@@ -16,7 +16,7 @@ import org.jpmxcfs.fuse.archive.ArchivedLog;
 import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
@@ -24,7 +24,6 @@ import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.util.FailureText;
-import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
@@ -50,9 +49,7 @@ public final class LogSearch implements AutoCloseable {
     private final LogFilter filter;
     private final ProgressListener progress;
     private final List<String> failures = new ArrayList<>();
-    private ReadOnlyJournal journal; // null until it is needed
-    private Timeline timeline; // likewise, and if it cannot be opened
-    private Optional<OpenArchive> archive = Optional.empty(); // likewise, and if there is none
+    private StoredHistory stored; // null until it is needed
     private List<LogLine> table = List.of();
     private long storedIndex; // the last entry that the database has
     private LogLine newest; // of all that were read; null before the first
@@ -208,10 +205,10 @@ public final class LogSearch implements AutoCloseable {
                     partsBefore(
                             table.isEmpty() ? journalStart : Math.min(journalStart, tableStart)));
         }
-        if (!filter.mayMatchLogins() && archive().isPresent() && archive.get().matches(journal)) {
+        if (!filter.mayMatchLogins()) {
             // The archive has the other lines, too, among far fewer entries.
-            long last = Math.min(tableStart - 1, archive.get().entries().lastIndex());
-            if (archive.get().entries().firstIndex() <= first && first <= last) {
+            long last = Math.min(tableStart - 1, stored.lastReplaceableIndex(journal()));
+            if (first <= last && archive().orElseThrow().entries().firstIndex() <= first) {
                 parts.addAll(archivedParts(first, last));
                 first = last + 1;
             }
@@ -224,13 +221,9 @@ public final class LogSearch implements AutoCloseable {
         if (first > last) {
             return List.of();
         }
+        Timeline timeline;
         try {
-            timeline =
-                    Timeline.open(
-                            journal.snapshot(),
-                            journal.id(),
-                            data.base(),
-                            HistoryIndex.in(data.journal()));
+            timeline = stored.journalTimeline(journal().snapshot());
         } catch (IOException unusable) {
             return segmentsOf(first, last); // they need no base
         }
@@ -258,13 +251,16 @@ public final class LogSearch implements AutoCloseable {
         long end = ofBase.isEmpty() ? index : ofBase.get(0).index();
         List<Part> parts = new ArrayList<>();
         if (archive().isPresent()) {
-            long archiveStart = Math.min(end, archive.get().entries().firstIndex());
-            parts.add(() -> linesBefore(archiveStart, OpenArchive.baseIn(data.journal())));
+            OpenArchive archive = archive().orElseThrow();
+            long archiveStart = Math.min(end, archive.entries().firstIndex());
+            if (archive.hasBase()) {
+                parts.add(() -> linesBefore(archiveStart, data.archive().base()));
+            }
             parts.addAll(archivedParts(Math.max(archiveStart, sinceIndex() + 1), end - 1));
             hasSkippedOlder |=
                     sinceIndex() >= archiveStart
-                            || archive.get().records().firstIndexSince(sinceMillis())
-                                    > archive.get().records().firstIndex();
+                            || archive.records().firstIndexSince(sinceMillis())
+                                    > archive.records().firstIndex();
         }
         parts.add(() -> ofBase);
         return parts;
@@ -276,8 +272,8 @@ public final class LogSearch implements AutoCloseable {
 
     /** A checkpoint does not show the archive's gaps, so those up to the last gap are not used. */
     private List<Part> archivedParts(long first, long last) throws IOException {
-        OpenArchive open = archive.orElseThrow();
-        long gapEnd = Math.min(last, OpenArchive.lastGapIndexIn(data.journal()));
+        OpenArchive open = archive().orElseThrow();
+        long gapEnd = Math.min(last, data.archive().lastGapIndex());
         long periodStart =
                 open.entries().firstIndexFrom(open.records().firstIndexSince(sinceMillis()));
         long indexed = Math.max(Math.max(first, periodStart), gapEnd + 1);
@@ -287,7 +283,7 @@ public final class LogSearch implements AutoCloseable {
     }
 
     private List<Part> archivedSegmentsOf(long first, long last) throws IOException {
-        ArchivedLog log = new ArchivedLog(archive.orElseThrow(), first, last);
+        ArchivedLog log = new ArchivedLog(archive().orElseThrow(), first, last);
         return log.segmentsSince(sinceMillis()).stream()
                 .<Part>map(records -> () -> log.linesOf(records))
                 .toList();
@@ -305,7 +301,7 @@ public final class LogSearch implements AutoCloseable {
     /** The first entry of the journal that can be a line of the period. */
     private long firstOfPeriod() throws IOException {
         long first = Math.max(sinceIndex() + 1, journal().firstIndexSince(sinceMillis()));
-        hasSkippedOlder |= first > journal.firstIndex();
+        hasSkippedOlder |= first > journal().firstIndex();
         return first;
     }
 
@@ -320,7 +316,7 @@ public final class LogSearch implements AutoCloseable {
         record Request(int origin, long id, LogMessage message) {}
         Set<Request> requests = new HashSet<>(); // a Raft member can repeat one; it counts once
         List<LogLine> lines = new ArrayList<>();
-        try (JournalReader reader = journal.reader(range.first())) {
+        try (JournalReader reader = journal().reader(range.first())) {
             for (long index = range.first(); index <= range.last(); index++) {
                 Entry entry = reader.next();
                 if (entry == null) {
@@ -342,29 +338,27 @@ public final class LogSearch implements AutoCloseable {
     }
 
     private boolean hasJournal() throws JournalException {
-        return journal != null || ReadOnlyJournal.isIn(data.journal());
+        return stored != null || StoredHistory.isIn(data);
+    }
+
+    private StoredHistory stored() throws JournalException {
+        if (stored == null) {
+            // Retention must not wait for the reader of the output.
+            stored = StoredHistory.open(data).guidedByIndex().unlock();
+        }
+        return stored;
     }
 
     private ReadOnlyJournal journal() throws JournalException {
-        if (journal == null) {
-            journal = ReadOnlyJournal.open(data.journal());
-            HistoryIndex.newest(
-                    HistoryIndex.in(data.journal()), journal.id(), journal::searchEndFrom);
-            journal.unlock(); // retention must not wait for the reader of the output
-        }
-        return journal;
+        return stored().journal();
     }
 
     private Optional<OpenArchive> archive() throws IOException {
-        if (archive.isEmpty()) {
-            archive = OpenArchive.find(data.journal(), journal().id());
-            archive.ifPresent(open -> open.records().unlock());
-        }
-        return archive;
+        return stored().archive();
     }
 
     private long lastFinalIndex() throws IOException {
-        return OpenPast.finalEntries(journal(), data).lastIndex();
+        return stored().finalEntries().lastIndex();
     }
 
     // --- after the search -----------------------------------------------------------------------
@@ -391,14 +385,8 @@ public final class LogSearch implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (timeline != null) {
-            timeline.close();
-        }
-        if (journal != null) {
-            journal.close();
-        }
-        if (archive.isPresent()) {
-            archive.get().close();
+        if (stored != null) {
+            stored.close();
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
@@ -88,7 +87,7 @@ class CheckpointLogTest {
         node.archiveAll();
         node.dropJournalUpTo(logged.get(2_400));
 
-        assertFindsAllWhileDamagingCheckpointsOf(OpenArchive.recordsIn(node.data().journal()));
+        assertFindsAllWhileDamagingCheckpointsOf(node.data().archive().records());
     }
 
     private void assertFindsAllWhileDamagingCheckpointsOf(Path journal) throws IOException {

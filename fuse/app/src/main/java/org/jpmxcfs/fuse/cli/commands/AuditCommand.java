@@ -14,8 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
-import org.jpmxcfs.fuse.archive.ArchiveCheck;
-import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.audit.KnownHashes;
 import org.jpmxcfs.fuse.audit.KnownHashes.Known;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
@@ -24,9 +22,10 @@ import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.audit.ChainBeginning;
@@ -132,7 +131,7 @@ public final class AuditCommand {
                                         line ->
                                                 "in the archive, which numbers its entries itself: "
                                                         + line)
-                                .or(new ArchiveCheck(data.journal(), BootId.read())::damage);
+                                .or(() -> NextStart.firstFaultOfArchive(data));
             }
             Answer answer = answer(data, result, archived, fault, known);
             if (json.isWanted()) {
@@ -150,9 +149,10 @@ public final class AuditCommand {
 
         private ChainCheck.Result check(DataDirectory data, List<Known> known) throws IOException {
             try (ChainCheck check = new ChainCheck(data.journal());
-                    ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal());
+                    StoredHistory stored = StoredHistory.open(data);
                     ProgressLine progress = ProgressLine.on(err, "checking the journal")) {
-                EntrySource entries = OpenPast.finalEntries(journal, data);
+                ReadOnlyJournal journal = stored.journal();
+                EntrySource entries = stored.finalEntries();
                 long count = entries.lastIndex() - entries.firstIndex() + 1;
                 long dropped = DatabasePosition.indexOf(data.base());
                 List<ChainHead> heads = heads(known, journal, false);
@@ -168,7 +168,7 @@ public final class AuditCommand {
         /** Empty if there is no archive. */
         private Optional<ChainCheck.Result> checkArchive(DataDirectory data, List<Known> known)
                 throws IOException {
-            if (!OpenArchive.isIn(data.journal())) {
+            if (!data.archive().exists()) {
                 if (noted.stream().anyMatch(Verify::isOfArchive)) {
                     throw new UserException(
                             data
@@ -176,7 +176,7 @@ public final class AuditCommand {
                 }
                 return Optional.empty();
             }
-            Path directory = OpenArchive.recordsIn(data.journal());
+            Path directory = data.archive().records();
             try (ChainCheck check = new ChainCheck(directory);
                     ReadOnlyJournal records = ReadOnlyJournal.open(directory);
                     ProgressLine progress = ProgressLine.on(err, "checking the archive")) {

@@ -30,7 +30,7 @@ import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.data.StartFacts;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.node.MachineAccess;
-import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -133,11 +133,10 @@ public final class DbCommand extends CommandGroup {
 
     private static long replayJournal(DataDirectory data, Path target, PrintWriter err)
             throws IOException {
-        try (ReadOnlyJournal journal =
-                        ReadOnlyJournal.open(DataDirOption.requireJournal(data).journal());
+        try (StoredHistory stored = StoredHistory.open(DataDirOption.requireJournal(data));
                 ProgressLine progress = ProgressLine.on(err, "reading the journal")) {
             return new DatabaseRebuild(
-                            OpenPast.finalEntries(journal, data), journal.id(), data.database())
+                            stored.finalEntries(), stored.journal().id(), data.database())
                     .exportTo(target, NEWEST, progress);
         }
     }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.archive.CheckNote;
 import org.jpmxcfs.fuse.audit.KnownHashes;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.audit.Redactions;
@@ -224,6 +225,9 @@ public final class HistoryRedactCommand extends PrintingCommand {
             throws IOException {
         List<String> elsewhere = new ArrayList<>(ELSEWHERE);
         mount.data().keptCopies().forEach(copy -> elsewhere.add(copy.toString()));
+        new CheckNote(mount.data().archive())
+                .damagedFiles()
+                .forEach(file -> elsewhere.add(file + " (damaged, and not searched)"));
         Answer answer =
                 new Answer(
                         Names.toText(treePath.name()),

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +28,7 @@ import org.jpmxcfs.fuse.data.DataReport;
 import org.jpmxcfs.fuse.data.Examination;
 import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.past.Refusals;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.status.Quantity;
 import org.jpmxcfs.fuse.status.Unit;
 import org.jpmxcfs.log.JournalReader;
@@ -72,7 +72,8 @@ public final class JournalCommand extends CommandGroup {
                     Long from)
             throws IOException {
         DataDirectory data = dataDir.withJournal();
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ReadOnlyJournal journal = stored.journal();
             print(journal, data, from == null ? journal.firstIndex() : from, false, json);
         }
     }
@@ -105,7 +106,8 @@ public final class JournalCommand extends CommandGroup {
                     Long from)
             throws IOException {
         DataDirectory data = dataDir.withJournal();
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ReadOnlyJournal journal = stored.journal();
             long newest = journal.lastIndex() + 1 - Math.max(0, count);
             long first = from == null ? Math.max(journal.firstIndex(), newest) : from;
             print(journal, data, first, follow, json);
@@ -163,7 +165,8 @@ public final class JournalCommand extends CommandGroup {
             footer = "  jpmxcfs journal stat --data-dir /tmp/pve-data")
     void stat(@Mixin NodeDirOption dataDir, @Mixin JsonOption json) throws IOException {
         DataDirectory data = dataDir.withJournal();
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ReadOnlyJournal journal = stored.journal();
             JournalStat stat = journal.stat();
             ObjectNode facts =
                     Facts.object()
@@ -266,25 +269,16 @@ public final class JournalCommand extends CommandGroup {
                                     }));
             DataReport done = recovery.examination().report();
             List<String> findings = new ArrayList<>(done.findings());
-            ArchiveCheck archive = new ArchiveCheck(data.journal(), BootId.read());
-            Optional<String> ofArchive = archive.damage();
-            if (ofArchive.isPresent()) {
-                progress.clear();
-                findings.add(ofArchive.get());
-                text.println("found: " + ofArchive.get());
-                text.println(
-                        "plan: truncate the history archive before the damage; later changes that exist only in the archive will be missing from the history");
-                text.flush();
-                yes.askIfTyped("Repair the archive?");
-                kept.addAll(archive.repair(InstantSource.system()));
-            }
+            progress.clear();
+            List<String> ofArchive = repairArchive(data, yes, text, kept);
+            findings.addAll(ofArchive);
             kept.forEach(file -> text.println("backed up an original file as " + file));
             if (done.openGap().isPresent()) {
                 throw new UserException(
                         "the history cannot be repaired (%s): %s"
                                 .formatted(done.openGap().get(), done.remedyOfGap()));
             }
-            boolean isRepaired = !done.repairs().isEmpty() || ofArchive.isPresent();
+            boolean isRepaired = !done.repairs().isEmpty() || !ofArchive.isEmpty();
             if (isRepaired) {
                 requireIntact(data);
             }
@@ -302,6 +296,31 @@ public final class JournalCommand extends CommandGroup {
                             isRepaired,
                             isIntact ? null : String.join("; ", findings),
                             kept.stream().map(Path::toString).toList()));
+        }
+    }
+
+    /** Returns the faults that it has found, and adds the former files to {@code kept}. */
+    private static List<String> repairArchive(
+            DataDirectory data, YesOption yes, PrintWriter text, List<Path> kept)
+            throws IOException {
+        if (!data.archive().exists() || !StoredHistory.isIn(data)) {
+            return List.of();
+        }
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ArchiveCheck archive = stored.archiveCheck();
+            List<String> faults =
+                    archive.faults(record -> {}).stream()
+                            .map(ArchiveCheck.Fault::sentence)
+                            .toList();
+            if (!faults.isEmpty()) {
+                faults.forEach(fault -> text.println("found: " + fault));
+                text.println(
+                        "plan: give up the damaged part of the archive, and keep all earlier and later changes; if a backup has the file, put that back instead");
+                text.flush();
+                yes.askIfTyped("Repair the archive?");
+                kept.addAll(archive.repair(Instant.now()));
+            }
+            return faults;
         }
     }
 
@@ -336,6 +355,6 @@ public final class JournalCommand extends CommandGroup {
         return ChronicleJournal.summarize(JournalConfig.of(data.journal(), BootId.read()))
                 .damage()
                 .map(Damage::sentence)
-                .or(new ArchiveCheck(data.journal(), BootId.read())::damage);
+                .or(() -> NextStart.firstFaultOfArchive(data));
     }
 }

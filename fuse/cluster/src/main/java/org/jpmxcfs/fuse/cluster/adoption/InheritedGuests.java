@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -77,7 +78,8 @@ public record InheritedGuests(Origin origin, Set<Long> ids) {
 
     /** The last entry that a leader ordered; 0 if there never was one. */
     private static long lastIndexAsMember(DataDirectory data) throws IOException {
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ReadOnlyJournal journal = stored.journal();
             long last = journal.committedIndex();
             if (last == 0 || last + 1 < journal.firstIndex()) {
                 return last;

@@ -11,7 +11,7 @@ import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
-import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Member;
@@ -49,12 +49,13 @@ public record ForcedNewCluster(
                     "a witness or standby cannot serve Proxmox: copy its tree to a node with 'jpmxcfs db export', see 'The cluster died' in docs/emergency.md");
         }
         files.requireTree();
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ReadOnlyJournal journal = stored.journal();
             return new ForcedNewCluster(
                     data,
                     old,
                     journal.lastIndex(),
-                    OpenPast.finalEntries(journal, data).lastIndex(),
+                    stored.finalEntries().lastIndex(),
                     journal.timeUpTo(journal.lastIndex()));
         }
     }

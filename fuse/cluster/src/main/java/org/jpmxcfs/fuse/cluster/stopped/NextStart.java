@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.cluster.stopped;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.archive.ArchiveCheck;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
-import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DataReport;
@@ -25,8 +23,10 @@ import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.data.StartFacts;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
@@ -107,9 +107,7 @@ public record NextStart(
                                             cluster));
             DataReport report = examination.report();
             Optional<String> ofArchive =
-                    depth == Examination.Depth.START
-                            ? Optional.empty()
-                            : new ArchiveCheck(data.journal(), BootId.read()).damage();
+                    depth == Examination.Depth.START ? Optional.empty() : firstFaultOfArchive(data);
             return new NextStart(
                     new StartDecision(
                             decision.tree(),
@@ -131,6 +129,23 @@ public record NextStart(
                     false);
         } finally {
             FileTree.delete(directory);
+        }
+    }
+
+    /** Reads the whole archive. Its damage never affects a start. */
+    public static Optional<String> firstFaultOfArchive(DataDirectory data) {
+        try {
+            if (!data.archive().exists() || !StoredHistory.isIn(data)) {
+                return Optional.empty();
+            }
+            try (StoredHistory stored = StoredHistory.open(data)) {
+                return stored.archiveCheck().faults(record -> {}).stream()
+                        .findFirst()
+                        .map(ArchiveCheck.Fault::sentence);
+            }
+        } catch (IOException e) {
+            return Optional.of(
+                    "the archive of the history cannot be checked: " + FailureText.of(e));
         }
     }
 
@@ -186,8 +201,7 @@ public record NextStart(
                 continue;
             }
             if (isDatabase || file.equals(data.fingerprint())) {
-                Files.copy(source.get(), target, StandardCopyOption.COPY_ATTRIBUTES);
-                // The copy has microseconds, and a start compares nanoseconds.
+                Backups.copyReadable(source.get(), target);
                 Files.setLastModifiedTime(target, Files.getLastModifiedTime(source.get()));
             } else {
                 Files.createSymbolicLink(target, source.get().toAbsolutePath());

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.mail;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -13,12 +14,9 @@ import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.history.service.SentPosition;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.service.Subscription.Position;
+import org.jpmxcfs.fuse.past.EntryCursor;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.status.NodeStatus;
-import org.jpmxcfs.log.EntrySource;
-import org.jpmxcfs.log.JournalException;
-import org.jpmxcfs.log.JournalReader;
-import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
-import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -35,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AlertMail implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AlertMail.class);
+    private static final String UNREADABLE = "a part cannot be read; see 'jpmxcfs journal verify'";
     private static final String FAILING = "alerts cannot be sent, which is tried again: ";
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration BETWEEN_MAILS = Duration.ofMinutes(1);
@@ -150,22 +149,22 @@ public final class AlertMail implements AutoCloseable {
         if (lastIndex <= afterIndex || !source.hasLastingChangeAfter().test(afterIndex)) {
             return;
         }
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(source.history().data().journal())) {
-            EntrySource entries = journal.snapshot(lastIndex);
-            long firstIndex = Math.max(afterIndex + 1, entries.firstIndex());
-            if (firstIndex > entries.lastIndex()) {
-                return;
-            }
-            try (JournalReader reader = entries.reader(firstIndex)) {
-                for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
-                    if (entry.mutation() instanceof LogMessage line
-                            && line.tag().equals(LogLine.GAP_TAG)) {
-                        text.addLogGap(entry.timeMillis(), Names.toText(line.text()));
-                    }
+        try (StoredHistory stored = StoredHistory.open(source.history().data());
+                EntryCursor cursor = stored.entriesAfter(afterIndex, lastIndex, null)) {
+            for (Optional<EntryCursor.Item> item = cursor.next();
+                    item.isPresent();
+                    item = cursor.next()) {
+                if (item.get() instanceof EntryCursor.Kept kept
+                        && kept.entry().mutation() instanceof LogMessage line
+                        && line.tag().equals(LogLine.GAP_TAG)) {
+                    text.addLogGap(kept.entry().timeMillis(), Names.toText(line.text()));
+                } else if (item.get() instanceof EntryCursor.Missing missing
+                        && missing.cause() == EntryCursor.Cause.DAMAGED) {
+                    text.addLogGap(clock.millis(), UNREADABLE);
                 }
             }
-        } catch (JournalException e) { // damage must block no later alert
-            text.addLogGap(clock.millis(), "a part cannot be read; see 'jpmxcfs journal verify'");
+        } catch (IOException e) { // a failure must block no later alert
+            text.addLogGap(clock.millis(), UNREADABLE);
             LOG.warn("the cluster log was not searched for gaps", e);
         }
     }

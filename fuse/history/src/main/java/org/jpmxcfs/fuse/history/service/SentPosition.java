@@ -10,6 +10,7 @@ import java.util.function.LongPredicate;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.service.Subscription.Position;
 import org.jpmxcfs.fuse.machine.ReportPosition;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.slf4j.Logger;
@@ -44,7 +45,8 @@ public final class SentPosition {
         if (exists && stored.isEmpty()) {
             LOG.warn("{} is damaged: changes up to entry {} may be missing", file, startIndex);
         }
-        try (ReadOnlyJournal entries = ReadOnlyJournal.open(data.journal())) {
+        try (StoredHistory history = StoredHistory.open(data)) {
+            ReadOnlyJournal entries = history.journal();
             String journal = entries.id().toString();
             if (stored.isEmpty()) {
                 sent = new ReportPosition(journal, startIndex, List.of(), 0);

@@ -18,9 +18,13 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.service.Subscription.Position;
+import org.jpmxcfs.fuse.past.EntryCursor;
+import org.jpmxcfs.fuse.past.EntryCursor.Item;
+import org.jpmxcfs.fuse.past.EntryCursor.Kept;
+import org.jpmxcfs.fuse.past.EntryCursor.Missing;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
-import org.jpmxcfs.log.EntrySource;
-import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
@@ -76,72 +80,117 @@ final class ActionFeed {
         if (lastIndex <= from.index() && (from.held().isEmpty() || isHourOpen)) {
             return List.of();
         }
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ReadOnlyJournal journal = stored.journal();
             bookmark.ifPresent(known -> journal.searchEndFrom(known.index(), known.place()));
-            EntrySource entries = journal.snapshot(lastIndex);
             long oldest = from.held().stream().reduce(from.index() + 1, Math::min);
-            long base = entries.firstIndex() - 1;
+            long base = journal.firstIndex() - 1;
             if (oldest <= base) {
-                // Logins that the journal still has are counted from its first entry.
-                Position next =
-                        from.index() > base
-                                ? new Position(from.index(), List.of(base + 1))
-                                : Position.after(base);
-                String gap = format.gap("tasks and logins", oldest, base);
-                return List.of(SyslogReport.of(List.of(gap), next));
+                return readBeforeJournal(stored, from, oldest, base, format);
             }
             if (firstLogin.isEmpty() && !from.held().isEmpty()) {
-                firstLogin = Optional.of(firstLoginAt(entries.entry(oldest, null)));
+                firstLogin = Optional.of(firstLoginAt(journal.entry(oldest, null)));
             }
-            return read(entries, from.index(), format);
+            return read(stored, from.index(), lastIndex, format);
         }
     }
 
-    private List<SyslogReport> read(EntrySource entries, long after, SyslogFormat format)
+    /**
+     * Reports the tasks that the archive has. It lacks the logins, so the position holds the first
+     * entry whose logins are unreported, until one gap can name them all.
+     */
+    private List<SyslogReport> readBeforeJournal(
+            StoredHistory stored, Position from, long oldest, long base, SyslogFormat format)
+            throws IOException {
+        List<SyslogReport> reports = new ArrayList<>();
+        boolean isAllMissing = false;
+        try (EntryCursor cursor = stored.entriesAfter(from.index(), base, null)) {
+            for (Optional<Item> item = cursor.next(); item.isPresent(); item = cursor.next()) {
+                long index = item.get().lastIndex();
+                isAllMissing =
+                        item.get() instanceof Missing missing
+                                && missing.entries().equals(new EntryRange(oldest, base));
+                Position after = new Position(index, isAllMissing ? List.of() : List.of(oldest));
+                messageOf(item.get(), format)
+                        .ifPresent(
+                                message -> reports.add(SyslogReport.of(List.of(message), after)));
+                if (reports.size() >= Subscription.BATCH_CHANGES_MAX) {
+                    return reports;
+                }
+            }
+        }
+        // Logins that the journal still has are counted from its first entry.
+        Position next =
+                from.index() > base
+                        ? new Position(from.index(), List.of(base + 1))
+                        : Position.after(base);
+        boolean lacksLogins = kinds.contains(ActionKind.LOGINS) && !isAllMissing;
+        reports.add(
+                SyslogReport.of(
+                        lacksLogins ? List.of(format.gap("logins", oldest, base)) : List.of(),
+                        next));
+        return reports;
+    }
+
+    private List<SyslogReport> read(
+            StoredHistory stored, long after, long lastIndex, SyslogFormat format)
             throws IOException {
         List<SyslogReport> reports = new ArrayList<>();
         long index = after;
-        RecordPosition near =
-                bookmark.map(Bookmark::place).filter(at -> entries.holds(after, at)).orElse(null);
-        try (JournalReader reader = entries.reader(after + 1, near)) {
-            while (index < entries.lastIndex() && reports.size() < Subscription.BATCH_CHANGES_MAX) {
-                Entry entry = reader.next();
-                add(entry, entries, format, reports);
-                index = entry.index();
+        RecordPosition near = bookmark.map(Bookmark::place).orElse(null);
+        try (EntryCursor cursor = stored.entriesAfter(after, lastIndex, near)) {
+            while (reports.size() < Subscription.BATCH_CHANGES_MAX) {
+                Optional<Item> item = cursor.next();
+                if (item.isEmpty()) {
+                    if (firstLogin.filter(it -> !isOfThisHour(it)).isPresent()) {
+                        reports.add(endHour(stored, index, format));
+                    }
+                    break;
+                }
+                add(item.get(), stored, format, reports);
+                index = item.get().lastIndex();
             }
-            if (index > after && reader.position() != null) {
-                bookmark = Optional.of(new Bookmark(index, reader.position()));
+            if (index > after && cursor.position().isPresent()) {
+                bookmark = Optional.of(new Bookmark(index, cursor.position().get()));
             }
-        }
-        if (index >= entries.lastIndex()
-                && firstLogin.filter(it -> !isOfThisHour(it)).isPresent()) {
-            reports.add(endHour(entries, index, format));
         }
         reports.add(SyslogReport.of(List.of(), positionAfter(index)));
         return reports;
     }
 
     private void add(
-            Entry entry, EntrySource entries, SyslogFormat format, List<SyslogReport> reports)
+            Item item, StoredHistory stored, SyslogFormat format, List<SyslogReport> reports)
             throws IOException {
-        LoggedAction action = actionOf(entry).orElse(null);
-        if (action instanceof LoggedAction.Task task && kinds.contains(ActionKind.TASKS)) {
-            String message = taskMessage(entry, task, format);
-            reports.add(SyslogReport.of(List.of(message), positionAfter(entry.index())));
-        } else if (action instanceof LoggedAction.Login && kinds.contains(ActionKind.LOGINS)) {
-            FirstLogin login = firstLoginAt(entry);
+        Optional<String> message = messageOf(item, format);
+        if (message.isPresent()) {
+            reports.add(SyslogReport.of(List.of(message.get()), positionAfter(item.lastIndex())));
+        } else if (kinds.contains(ActionKind.LOGINS)
+                && item instanceof Kept kept
+                && actionOf(kept.entry()).orElse(null) instanceof LoggedAction.Login) {
+            FirstLogin login = firstLoginAt(kept.entry());
             if (firstLogin.filter(first -> first.hour() != login.hour()).isPresent()) {
-                reports.add(endHour(entries, entry.index() - 1, format));
+                reports.add(endHour(stored, item.lastIndex() - 1, format));
             }
             firstLogin = firstLogin.or(() -> Optional.of(login));
-        } else if (entry.mutation() instanceof LogMessage line
-                && line.tag().equals(LogLine.GAP_TAG)
-                && isOfOwnNode(line)) {
-            reports.add(
-                    SyslogReport.of(
-                            List.of(gapMessage(entry, line, format)),
-                            positionAfter(entry.index())));
         }
+    }
+
+    /** The message for a task or a gap. */
+    private Optional<String> messageOf(Item item, SyslogFormat format) {
+        if (item instanceof Missing missing) {
+            EntryRange range = missing.entries();
+            return Optional.of(format.gap("tasks and logins", range.first(), range.last()));
+        }
+        Entry entry = ((Kept) item).entry();
+        if (actionOf(entry).orElse(null) instanceof LoggedAction.Task task
+                && kinds.contains(ActionKind.TASKS)) {
+            return Optional.of(taskMessage(entry, task, format));
+        }
+        return entry.mutation() instanceof LogMessage line
+                        && line.tag().equals(LogLine.GAP_TAG)
+                        && isOfOwnNode(line)
+                ? Optional.of(gapMessage(entry, line, format))
+                : Optional.empty();
     }
 
     private Optional<LoggedAction> actionOf(Entry entry) {
@@ -155,17 +204,18 @@ final class ActionFeed {
     }
 
     /** Reports the logins from the held one up to an entry. */
-    private SyslogReport endHour(EntrySource entries, long lastIndex, SyslogFormat format)
+    private SyslogReport endHour(StoredHistory stored, long lastIndex, SyslogFormat format)
             throws IOException {
         Map<String, LongSummaryStatistics> timesByUser = new TreeMap<>();
         long firstIndex = firstLogin.orElseThrow().index();
-        try (JournalReader reader = entries.reader(firstIndex)) {
-            for (long index = firstIndex; index <= lastIndex; index++) {
-                Entry entry = reader.next();
-                if (actionOf(entry).orElse(null) instanceof LoggedAction.Login login) {
+        try (EntryCursor cursor = stored.entriesAfter(firstIndex - 1, lastIndex, null)) {
+            for (Optional<Item> item = cursor.next(); item.isPresent(); item = cursor.next()) {
+                if (item.get() instanceof Kept kept
+                        && actionOf(kept.entry()).orElse(null)
+                                instanceof LoggedAction.Login login) {
                     timesByUser
                             .computeIfAbsent(login.user(), user -> new LongSummaryStatistics())
-                            .accept(entry.timeMillis());
+                            .accept(kept.entry().timeMillis());
                 }
             }
         }

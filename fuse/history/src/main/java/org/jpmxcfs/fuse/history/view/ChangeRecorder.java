@@ -259,12 +259,13 @@ final class ChangeRecorder {
                 step.version());
         if (step.transfer().isPresent()) {
             database.run(
-                    "INSERT INTO gaps VALUES (?, ?, ?, ?, ?, 0)",
+                    "INSERT INTO gaps VALUES (?, ?, ?, ?, ?, ?)",
                     entry.index(),
                     step.transfer().get().versionBefore(),
                     step.version(),
                     step.transfer().get().fromMillis(),
-                    entry.timeMillis());
+                    entry.timeMillis(),
+                    step.transfer().get().isOfDamage() ? 1 : 0);
         }
         List<String> paths = new ArrayList<>();
         for (StepReader.Part part : parts) {

@@ -39,7 +39,7 @@ public final class Coverage {
      *     lastIndex}
      * @param versionBefore 0 if there was no tree, or that of another cluster
      * @param fromMillis the time of the last step that is known; 0 at the start of the history
-     * @param isDeleted whether its steps were recorded, and retention has deleted them
+     * @param isDeleted whether its steps were recorded, and retention or damage has deleted them
      */
     public record Gap(
             long firstIndex,
@@ -109,7 +109,7 @@ public final class Coverage {
                     ? (isDeleted ? "deleted up to " : "not recorded before ")
                             + TIME.format(to)
                             + ZONE.format(to)
-                    : "not recorded " + span(List.of(this), zone);
+                    : (isDeleted ? "lost " : "not recorded ") + span(List.of(this), zone);
         }
 
         /** Whether a change is one of its state transfers. */
@@ -196,11 +196,18 @@ public final class Coverage {
         if (gaps.size() == 1) {
             return first.words(zone);
         }
-        return first.isStart()
-                ? first.words(zone)
-                        + (first.isDeleted ? ", and not recorded " : ", nor ")
-                        + span(gaps.subList(1, gaps.size()), zone)
-                : "not recorded " + span(gaps, zone);
+        List<Gap> later = first.isStart() ? gaps.subList(1, gaps.size()) : gaps;
+        long lostCount = later.stream().filter(Gap::isDeleted).count();
+        String verb =
+                lostCount == 0
+                        ? "not recorded "
+                        : lostCount == later.size() ? "lost " : "lost or not recorded ";
+        if (!first.isStart()) {
+            return verb + span(later, zone);
+        }
+        return first.words(zone)
+                + (first.isDeleted || lostCount > 0 ? ", and " + verb : ", nor ")
+                + span(later, zone);
     }
 
     private static String span(List<Gap> gaps, ZoneId zone) {

@@ -24,7 +24,7 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.status.ViewProgress;
@@ -226,8 +226,9 @@ public final class HistoryView implements AutoCloseable {
             DataDirectory data, Path file, Path bounds, ProgressListener progress, RoundCheck check)
             throws IOException {
         ViewUpdater updater = new ViewUpdater(data, file, bounds, Optional.empty());
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
-            EntrySource entries = OpenPast.finalEntries(journal, data);
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ReadOnlyJournal journal = stored.journal();
+            EntrySource entries = stored.finalEntries();
             long last = entries.lastIndex();
             do {
                 check.run();

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.view.StepReader.Applied;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -84,7 +85,8 @@ public final class JournalFollower {
         if (behind <= 0 || behind > BEHIND_MAX) {
             return behind == 0;
         }
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            ReadOnlyJournal journal = stored.journal();
             journal.unlock(); // retention must not wait for this process
             steps.guide(journal);
             steps.read(journal.snapshot(last), last, this::enqueue, () -> false);

@@ -64,7 +64,7 @@ final class StepReader {
      *
      * @param versionBefore see {@link Coverage.Gap}, as {@code fromMillis}
      */
-    record StateTransfer(String reason, long versionBefore, long fromMillis) {}
+    record StateTransfer(String reason, long versionBefore, long fromMillis, boolean isOfDamage) {}
 
     /**
      * An entry that was applied.
@@ -178,6 +178,7 @@ final class StepReader {
         boolean isStopped = false;
         while (replayer.isInArchive() && tree.appliedIndex() < last && !isStopped) {
             Entry entry = replayer.next(last);
+            tree = replayer.tree(); // the journal takes over early from a damaged archive
             Optional<Step> step = apply(entry);
             followReplayer();
             subscriber.accept(
@@ -360,7 +361,8 @@ final class StepReader {
                 new StateTransfer(
                         change.takeover().cause(NodeNames.of(tree)),
                         isStart || isOtherCluster ? 0 : rootBefore.version(),
-                        isStart ? 0 : rootBefore.mtime() * 1_000);
+                        isStart ? 0 : rootBefore.mtime() * 1_000,
+                        change.takeover().isOfDamage());
         return Optional.of(
                 new Step(
                         entry,

@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.audit.PastRevision;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.status.ViewProgress;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -222,7 +223,8 @@ public final class ViewKeeper implements AutoCloseable {
         if (file.isEmpty() || updater.position() != last || !present.equals(revision)) {
             file = Optional.empty();
             long startNanos = System.nanoTime();
-            try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+            try (StoredHistory stored = StoredHistory.open(data)) {
+                ReadOnlyJournal journal = stored.journal();
                 journal.unlock();
                 updater.guide(journal);
                 updater.advance(

@@ -8,21 +8,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import org.jpmxcfs.fuse.archive.OpenArchive;
+import org.jpmxcfs.fuse.archive.ArchiveFiles;
 import org.jpmxcfs.fuse.audit.PastRevision;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.history.view.StepReader.Applied;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
 import org.jpmxcfs.fuse.past.ChangeBounds;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FileTree;
-import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
-import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.sqlite.StoreException;
@@ -43,7 +42,7 @@ final class ViewUpdater implements AutoCloseable {
      * What a view was made of. A redaction changes entries that it has read.
      *
      * @param settings see {@link KnownSettings#digest}; that table says what is a secret
-     * @param lastGap see {@link OpenArchive#lastGapIn}
+     * @param lastGap see {@link ArchiveFiles#gapRevision}
      */
     private record Source(String journal, long redactions, String settings, String lastGap) {}
 
@@ -58,8 +57,8 @@ final class ViewUpdater implements AutoCloseable {
     // All null while nothing is open.
     private DerivedDatabase database;
     private ChangeBounds bounds;
-    private Timeline timeline; // also null while it is subscribed
-    private Optional<OpenArchive> archive = Optional.empty(); // open with the timeline
+    private StoredHistory history; // also null while it is subscribed, as the timeline
+    private Timeline timeline;
     private StepReader steps;
     private ChangeRecorder recorder;
     private StepWindow window;
@@ -117,7 +116,7 @@ final class ViewUpdater implements AutoCloseable {
                             journal.toString(),
                             now.redactionCount(),
                             KnownSettings.digest(),
-                            OpenArchive.lastGapIn(data.journal()));
+                            data.archive().gapRevision());
             boolean mayHaveNewBase = firstIndex != entries.firstIndex() || !now.equals(revision);
             boolean isOfJournal =
                     database != null
@@ -168,12 +167,8 @@ final class ViewUpdater implements AutoCloseable {
 
     private void open(EntrySource entries, UUID journal) throws IOException {
         firstIndex = entries.firstIndex();
-        timeline = Timeline.open(entries, journal, data.base(), HistoryIndex.in(data.journal()));
-        archive = OpenArchive.find(data.journal(), journal);
-        if (archive.isPresent()) {
-            archive.get().records().unlock();
-            timeline.extendBy(archive.get().timeline());
-        }
+        history = StoredHistory.open(data).unlock();
+        timeline = history.timeline(entries);
         base = timeline.baseIndex();
         if (Files.notExists(file.getParent())) {
             Files.createDirectory(file.getParent(), FileTree.OWNER_ONLY);
@@ -181,21 +176,13 @@ final class ViewUpdater implements AutoCloseable {
         requireSpace();
         bounds = ChangeBounds.open(boundsFile, entries.lastIndex());
         bounds.adopt(data.view(), journal); // before a view of another release is replaced
-        // An archive that lacks its newest entries, or cannot be read now, may return.
-        bounds.dropUpTo(
-                archive.isPresent() || !OpenArchive.isIn(data.journal())
-                        ? Math.min(base, archivedBase())
-                        : 0);
+        bounds.dropUpTo(history.lastDeletedIndex());
         database = openOrReplace();
         Optional<State> state = ViewSchema.isIn(database) ? state() : Optional.empty();
         if (state.isEmpty() || !resume(state.get(), entries)) {
             create(entries);
         }
         defectCount = recorder.countDefects();
-    }
-
-    private long archivedBase() {
-        return archive.map(open -> open.timeline().baseIndex()).orElse(Long.MAX_VALUE);
     }
 
     private Optional<State> state() throws IOException {
@@ -217,7 +204,10 @@ final class ViewUpdater implements AutoCloseable {
                 || state.position() > timeline.lastIndex()) {
             return false;
         }
-        long seam = state.tree().equals(StepReader.ARCHIVED) ? lastArchived(entries) : 0;
+        long seam =
+                state.tree().equals(StepReader.ARCHIVED)
+                        ? history.lastReplaceableIndex(entries)
+                        : 0;
         stored = state.position();
         nodes = new ChangeReader(database).nodes().names();
         RollbackLog log = new RollbackLog(database);
@@ -250,7 +240,7 @@ final class ViewUpdater implements AutoCloseable {
         database.close();
         DerivedDatabase.delete(file);
         database = DerivedDatabase.toWrite(file);
-        replayTo(base, lastArchived(entries));
+        replayTo(base, history.lastReplaceableIndex(entries));
         begin();
         ViewSchema.create(database);
         database.run(
@@ -278,24 +268,8 @@ final class ViewUpdater implements AutoCloseable {
                     position,
                     start.version(),
                     start.root().mtime() * 1_000,
-                    hasDeletedHistory() ? 1 : 0);
+                    history.hasDeletedHistory() ? 1 : 0);
         }
-    }
-
-    private boolean hasDeletedHistory() throws IOException {
-        if (archivedBase() == base) {
-            return archive.orElseThrow().hasDeletedHistory();
-        }
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
-            return journal.hasDroppedEntries() || timeline.isBaseAdvanced();
-        }
-    }
-
-    /** The last entry that the archive can supply in place of the journal; 0 for none. */
-    private long lastArchived(EntrySource entries) throws IOException {
-        return archivedBase() == base && archive.orElseThrow().matches(entries)
-                ? archive.orElseThrow().entries().lastIndex()
-                : 0;
     }
 
     /** Begins after an entry, and reads the archive up to {@code seam} if that is later. */
@@ -303,13 +277,7 @@ final class ViewUpdater implements AutoCloseable {
         if (steps != null) {
             steps.close();
         }
-        steps =
-                new StepReader(
-                        seam > Math.max(index, timeline.journalBaseIndex())
-                                ? archive.orElseThrow()
-                                        .timeline()
-                                        .replayerInto(timeline, index, seam, ProgressListener.NONE)
-                                : timeline.at(index, ProgressListener.NONE));
+        steps = new StepReader(history.replayerAt(index, seam));
         position = index;
         fingerprint = steps.fingerprint();
     }
@@ -454,12 +422,10 @@ final class ViewUpdater implements AutoCloseable {
     }
 
     private void closeTimeline() throws IOException {
-        Timeline open = timeline;
-        OpenArchive archived = archive.orElse(null);
-        try (open;
-                archived) {
+        StoredHistory open = history;
+        try (open) {
+            history = null;
             timeline = null;
-            archive = Optional.empty();
         }
     }
 

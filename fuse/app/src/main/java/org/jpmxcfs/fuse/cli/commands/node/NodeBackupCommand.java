@@ -293,10 +293,14 @@ final class NodeBackupCommand extends PrintingCommand {
                 Facts.size(bytes));
         leftOut.forEach(line -> messages.println("left out: " + line));
         boolean isRegular = directory != null || command != null; // its output is rarely read
-        if (!isRegular && !(withHistory && withMachine)) {
-            messages.println(
-                    "--with-history adds the history of the tree, --with-machine users, cron jobs and"
-                            + " other settings of the machine");
+        if (!isRegular) {
+            if (!withHistory) {
+                messages.println("--with-history adds the history of the tree");
+            }
+            if (!withMachine) {
+                messages.println(
+                        "--with-machine adds users, cron jobs and other settings of the machine");
+            }
         }
     }
 }

@@ -1,9 +1,10 @@
-package org.jpmxcfs.fuse.data;
+package org.jpmxcfs.fuse.retention;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.util.Plural;

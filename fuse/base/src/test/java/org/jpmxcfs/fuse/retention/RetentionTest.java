@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.data;
+package org.jpmxcfs.fuse.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,6 +21,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.DamagedFiles;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.fuse.data.SmallDisk;
+import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;

@@ -1,7 +1,9 @@
-package org.jpmxcfs.fuse.data;
+package org.jpmxcfs.fuse.retention;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,10 +15,18 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.fuse.data.SmallDisk;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.NeedsRoot;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of journal and archive when their disk fills. */
 @NeedsRoot
@@ -31,7 +41,7 @@ class ScarceSpaceTest {
     private final AtomicLong nanoTime = new AtomicLong();
 
     @Test
-    void shouldGiveUpTheArchiveLast() throws IOException {
+    void shouldKeepTheArchiveWhileNoWriteLacksSpace() throws IOException {
         try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
                 StoredNode node = StoredNode.open(disk.path())) {
             archiveGrantAmidStatus(node);
@@ -45,8 +55,66 @@ class ScarceSpaceTest {
                 disk.fill();
                 retention.drop();
             }
-            assertEquals(Optional.empty(), node.archive.state());
+            assertTrue(node.archive.state().isPresent());
             assertEquals(GRANT, node.read("user.cfg"));
+        }
+    }
+
+    @Test
+    void shouldKeepTheArchiveWhileAnotherProgramTakesTheReserve() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 128);
+                StoredNode node = StoredNode.open(disk.path())) {
+            rewrite(node, "notes", 6);
+            archiveGrantAmidStatus(node);
+            Retention retention = retention(node);
+            retention.drop();
+            long archiveBytes = node.archive.diskBytes();
+
+            for (int i = 0; i < 4; i++) {
+                disk.fillExcept(12 << 20);
+                retention.drop();
+            }
+
+            assertTrue(node.journal.firstIndex() > 1);
+            assertEquals(archiveBytes, node.archive.diskBytes());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGiveUpTheOldestArchivedChangesForAWriteUnlessItObserves(boolean isObserver)
+            throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 96);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node)) {
+            rewrite(node, "notes", 6);
+            node.write("notes", "short");
+            node.write("user.cfg", GRANT);
+            node.archiveAll();
+            node.archive.storeTrees(() -> false);
+            node.journal.endSegment();
+            node.write("small", "text");
+            node.materializer.flush();
+            node.dropJournalUpTo(node.lastIndex());
+            long archiveBytes = node.archive.diskBytes();
+            DiskLimits.setObserver(node.data(), isObserver);
+            Files.delete(node.data().journal().resolve(".queue/reserve"));
+            disk.fill();
+            retention.guardSpace();
+
+            Executable save = () -> node.write("large", "n".repeat(500_000));
+
+            if (isObserver) {
+                assertThrows(AssertionError.class, save);
+                assertEquals(archiveBytes, node.archive.diskBytes());
+            } else {
+                assertDoesNotThrow(save);
+                long left = node.archive.diskBytes();
+                assertTrue(left > 0 && left < archiveBytes, left + " of " + archiveBytes);
+                try (OpenPast past = OpenPast.of(node.data())) {
+                    assertFalse(past.changesOf("user.cfg").isEmpty());
+                }
+            }
         }
     }
 

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.data;
+package org.jpmxcfs.fuse.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,8 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jpmxcfs.fuse.archive.OpenArchive;
+import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.fuse.data.LossNote;
+import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.util.FileTree;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -94,7 +97,7 @@ class ArchiveRetentionTest {
         passedMillis.set(Duration.ofHours(26).toMillis());
 
         assertTrue(retention.drop());
-        assertFalse(OpenArchive.isIn(node.data().journal()));
+        assertFalse(node.data().archive().exists());
     }
 
     @Test
@@ -110,14 +113,28 @@ class ArchiveRetentionTest {
     }
 
     @Test
-    void shouldKeepTheSizeLimitWhileTheArchiveFails() throws IOException {
+    void shouldKeepChangesAndTheSizeLimitWhileTheBaseOfTheArchiveIsDamaged() throws IOException {
         rewrite(STATUS, 2);
-        Files.writeString(OpenArchive.baseIn(node.data().journal()), "no database");
+        Files.writeString(node.data().archive().base(), "no database");
 
         rewrite(STATUS, 3);
 
-        assertTrue(node.archive.trouble().contains("base.db is damaged"), node.archive::trouble);
+        node.archive.check(Instant.now(), () -> false);
+        assertTrue(node.archive.trouble().contains("base.db"), node.archive::trouble);
+        assertTrue(hasGrant());
         assertWithinSize();
+    }
+
+    @Test
+    void shouldNoticeThatTheArchiveIsMissing() throws IOException {
+        rewrite(STATUS, 2);
+        assertEquals(Optional.empty(), LossNote.in(node.data()).warning());
+
+        FileTree.delete(node.data().archive().directory());
+        retention.drop();
+
+        String warning = LossNote.in(node.data()).warning().orElseThrow();
+        assertTrue(warning.contains(".archive is missing"), warning);
     }
 
     @Test

@@ -1,12 +1,13 @@
-package org.jpmxcfs.fuse.data;
+package org.jpmxcfs.fuse.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.jpmxcfs.fuse.data.DiskLimits;
 import org.junit.jupiter.api.Test;
 
 /** Sizes are in MiB, on a disk of which 512 should stay free. */
 class UnreturnedSpaceTest {
-    private final Retention.UnreturnedSpace space = new Retention.UnreturnedSpace();
+    private final UnreturnedSpace space = new UnreturnedSpace();
 
     @Test
     void shouldCountDeletedSegmentsAsFreeOnce() {

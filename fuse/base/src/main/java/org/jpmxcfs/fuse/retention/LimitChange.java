@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.data;
+package org.jpmxcfs.fuse.retention;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +11,8 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.JournalStat;
 

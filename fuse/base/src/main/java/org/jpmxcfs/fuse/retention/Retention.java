@@ -1,0 +1,466 @@
+package org.jpmxcfs.fuse.retention;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalStat;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.HistoryIndexer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that keeps the history within its limits. It deletes old segments of the journal,
+ * compresses others, and maintains the history's index. It fills the {@link Archive}, at the latest
+ * before the size limit deletes entries, and deletes its oldest segments by the same limits.
+ *
+ * <p>{@link RetentionPlan} says what to delete, {@link BaseKeeper} advances the base first, and
+ * {@link FullDisk} takes over when there is no space.
+ */
+public final class Retention implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+    private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int REPLAY_PART_ENTRIES = 4_096;
+
+    private final History history;
+    private final ChronicleJournal journal;
+    private final Materializer materializer;
+    private final Archive archive;
+    private final DataDirectory data;
+    private final InstantSource clock;
+    private final SteadyClock steadyClock;
+    private final LongUnaryOperator
+            neededFrom; // by other nodes of a cluster, at an index or before
+    private final HistoryIndexer indexing;
+    private final BaseKeeper base;
+    private final HistoryLosses losses;
+    private final FullDisk fullDisk;
+    private final BackgroundTask task =
+            new BackgroundTask(
+                    "retention", RECHECK_NANOS, this::maintain, (reason, cause) -> warn(reason));
+    private final AtomicInteger begunSegments = new AtomicInteger(); // since the last drop()
+    private long closedBytes; // of the segments that had ended at the last drop()
+    private long bytesMax = Long.MAX_VALUE; // see isPastLimit
+    private long keptArchiveBytes = -1; // before a shortage of space; -1 until it is known
+    private boolean isDropPending; // until the database is written, or Raft releases entries
+    private volatile long allBytesMax; // of journal and archive, at the last drop()
+    private String warned = ""; // the last reason that was logged; empty after a drop
+    private volatile boolean isBlocked; // by another process that reads the journal
+    private volatile LimitChange lowered; // until its time is over; null without one
+    private boolean areLimitsStored = true; // false from announce() until they are in force
+    private boolean isGuarding; // the thread is started
+    private boolean isQuiet; // no segment has begun during the last rest
+    private int replayedCount;
+    private long replayPartNanos; // when the present part of a replay began
+
+    public Retention(
+            History history,
+            ChronicleJournal journal,
+            Materializer materializer,
+            Archive archive,
+            DataDirectory data,
+            InstantSource clock,
+            LongSupplier nanoTime,
+            LongUnaryOperator neededFrom) {
+        this.history = history;
+        this.journal = journal;
+        this.materializer = materializer;
+        this.archive = archive;
+        this.allBytesMax = history.bytes();
+        this.data = data;
+        this.clock = clock;
+        this.steadyClock = new SteadyClock(clock, nanoTime);
+        this.neededFrom = neededFrom;
+        this.indexing = new HistoryIndexer(data.journal(), data.base());
+        this.base = new BaseKeeper(data, journal, materializer);
+        this.losses = new HistoryLosses(data, archive, journal, clock);
+        this.fullDisk =
+                new FullDisk(data, journal, archive, base, indexing, losses, neededFrom, nanoTime);
+    }
+
+    /**
+     * Makes space whenever a change finds the disk full. All other work waits for {@link #start}.
+     */
+    public Retention guardSpace() {
+        if (!isGuarding) {
+            isGuarding = true;
+            journal.setSpaceCheck(() -> fullDisk.awaitSpace(task));
+            task.startAfter(BackgroundTask.UNTIL_WOKEN);
+        }
+        return this;
+    }
+
+    /**
+     * Says what limits that were lowered since the last start will delete, and delays that. Call it
+     * before any other method.
+     */
+    public Retention announce(Consumer<String> notices) {
+        lowered =
+                LimitChange.at(clock.instant(), history, journal.stat(), archive, data)
+                        .orElse(null);
+        areLimitsStored = false;
+        if (lowered != null) {
+            notices.accept(lowered.warning());
+        }
+        return this;
+    }
+
+    public Retention start() {
+        journal.onSegment(
+                () -> {
+                    begunSegments.incrementAndGet();
+                    task.wake();
+                });
+        guardSpace();
+        task.wake();
+        return this;
+    }
+
+    // --- deleting -------------------------------------------------------------------------------
+
+    /** Drops old segments; returns whether it did, so that more may be due. */
+    public boolean drop() throws IOException {
+        begunSegments.set(0);
+        replayPartNanos = System.nanoTime();
+        archive.load();
+        losses.watchArchive();
+        if (!DiskLimits.isFull(data)) {
+            base.renewIfGivenUp();
+            return dropOldest();
+        }
+        isBlocked = false;
+        FullDisk.Result result = fullDisk.giveUpHistory();
+        isDropPending = result == FullDisk.Result.PENDING;
+        base.renewIfGivenUp();
+        return result == FullDisk.Result.FREED;
+    }
+
+    private RetentionPlan plan() {
+        begunSegments.set(0);
+        JournalStat stat = journal.stat();
+        boolean isSteady = steadyClock.isSteadyFor(history.steadyTime());
+        long archiveBytes = archive.diskBytes();
+        RetentionPlan plan =
+                new RetentionPlan(
+                        limitsInForce(isSteady),
+                        isSteady ? clock.millis() : 0,
+                        stat,
+                        fullDisk.countSpace(DiskLimits.of(data), stat.diskBytes() + archiveBytes),
+                        archiveBytes);
+        JournalStat.SegmentStat newest = stat.segments().get(stat.segments().size() - 1);
+        indexing.segmentsEnded(newest.firstIndex() - 1);
+        allBytesMax = plan.allBytesMax();
+        closedBytes = stat.diskBytes() - newest.diskBytes();
+        bytesMax = Math.max(plan.journalBytesMax(), Math.min(bytesMax, closedBytes));
+        if (keptArchiveBytes < 0 || !plan.isShortForArchive()) {
+            keptArchiveBytes = archiveBytes;
+        }
+        return plan;
+    }
+
+    /** Archives some of the entries that the journal is about to delete; returns whether it did. */
+    private boolean archiveBeforeDrop(RetentionPlan plan) {
+        // What is too old needs no archive, but one that exists must not fall behind.
+        return (archive.state().isPresent() || plan.dropsYoungEntries())
+                && plan.firstWanted()
+                        > Math.max(plan.journal().firstIndex(), archive.lastIndex() + 1)
+                && !isPastLimit()
+                && archiveWithinSpace();
+    }
+
+    /** Archives some entries, as long as the disk has space for them; returns whether it did. */
+    private boolean archiveWithinSpace() {
+        return hasDerivedSpace()
+                && archive.advance(() -> restAndShouldStop() || !hasDerivedSpace());
+    }
+
+    private boolean hasDerivedSpace() {
+        return DiskLimits.of(data).derivedBytesMax() > 0;
+    }
+
+    private boolean dropOldest() throws IOException {
+        RetentionPlan plan = plan();
+        while (dropOldestArchived(plan) || archiveBeforeDrop(plan)) {
+            if (mustYield()) {
+                return true;
+            }
+            plan = plan();
+        }
+        long wanted = plan.firstWanted();
+        long unneeded = Math.min(wanted, materializer.flushedIndex() + 1);
+        isDropPending = unneeded < wanted;
+        long before = journal.firstIndex();
+        long first = journal.firstIndexAfterDrop(unneeded);
+        boolean isRead = first <= before && hasUnneeded(plan.journal(), unneeded);
+        Optional<String> reader = isRead ? readerProcess() : Optional.empty();
+        isBlocked = reader.isPresent();
+        if (isRead) {
+            warn(
+                    reader.map(Retention::remedy)
+                            .orElse(
+                                    "the old journal entries are still being read, for example by an open web UI of this node"));
+        }
+        if (first <= before) {
+            return false;
+        }
+        storeTrees(); // while the journal can still supply what a damaged archive lacks
+        replayPartNanos = System.nanoTime();
+        long reached = base.advanceTo(first - 1, this::shouldStopReplay, this::mustYield);
+        long drop = Math.min(first, journal.firstIndexAfterDrop(reached + 1));
+        if (drop <= before) {
+            return false;
+        }
+        DiskLimits disk = DiskLimits.of(data);
+        if (drop > plan.firstWantedWithSpace() && disk.freeBytes() < disk.reserveBytes()) {
+            losses.noteInJournal(drop, disk.freeBytes());
+        }
+        journal.dropBefore(neededFrom.applyAsLong(drop));
+        indexing.drop(reached);
+        // In a cluster, another thread drops them later, once no other node needs them.
+        if (journal.firstIndex() <= before) {
+            return false;
+        }
+        warned = "";
+        LOG.info("deleted old journal entries {} to {}", before, journal.firstIndex() - 1);
+        return true;
+    }
+
+    /** Returns whether it has deleted segments of the archive. */
+    private boolean dropOldestArchived(RetentionPlan plan) {
+        Optional<JournalStat> records = archive.state().map(Archive.State::records);
+        if (records.isEmpty()) {
+            return false;
+        }
+        DiskLimits disk = DiskLimits.of(data);
+        long wanted = plan.firstWantedRecord(records.get(), keptArchiveBytes);
+        // It goes on even if the journal passes its limit, or the archive would never shrink.
+        if (wanted <= records.get().firstIndex()
+                || !archive.dropBefore(wanted, () -> shouldStopReplay() && mustYield())) {
+            return false;
+        }
+        long first = archive.firstIndexFrom(wanted);
+        LOG.info("deleted the archived history before entry {}", first);
+        if (wanted > plan.firstWantedRecordWithSpace(records.get())
+                && disk.freeBytes() < disk.reserveBytes()) {
+            losses.noteBefore(first, disk.freeBytes());
+        }
+        return true;
+    }
+
+    /** A lower size waits as long as a lower age: until the clock has been steady. */
+    private History limitsInForce(boolean isSteady) {
+        if (lowered != null && !isSteady) {
+            return history.atLeast(lowered.former());
+        }
+        lowered = null;
+        if (!areLimitsStored) {
+            try {
+                LimitChange.store(history, data);
+                areLimitsStored = true;
+            } catch (IOException e) {
+                LOG.debug("cannot save the --history limits in the data directory; will retry", e);
+            }
+        }
+        return history;
+    }
+
+    /** Whether the oldest segment could be deleted if there were no readers. */
+    private static boolean hasUnneeded(JournalStat stat, long unneeded) {
+        // Segments without valid entries may be there, too, such as those from before a join.
+        return stat.segments().stream()
+                .mapToLong(JournalStat.SegmentStat::firstIndex)
+                .anyMatch(first -> first > stat.firstIndex() && first <= unneeded);
+    }
+
+    /**
+     * Whether the journal grows past its limit while old segments are being dropped. A journal that
+     * was above its limit before, as after the limit was lowered, shrinks gradually.
+     */
+    private boolean isPastLimit() {
+        return closedBytes + begunSegments.get() * history.segmentBytes() > bytesMax;
+    }
+
+    /** Is asked after each entry of a replay, and rests now and then. */
+    private boolean shouldStopReplay() {
+        replayedCount++;
+        return replayedCount % REPLAY_PART_ENTRIES == 0
+                ? restAndShouldStop()
+                : mustYield() || isPastLimit();
+    }
+
+    /** Rests as long as the work since the last call took, to use half of one processor at most. */
+    private boolean restAndShouldStop() {
+        if (!hasSegmentBegun()) {
+            task.rest(System.nanoTime() - replayPartNanos);
+        }
+        replayPartNanos = System.nanoTime();
+        return mustYield() || isPastLimit();
+    }
+
+    /** Whether another thread waits: for the end of this one, for space, or to replace the base. */
+    private boolean mustYield() {
+        return task.isStopped()
+                || fullDisk.isSpaceAwaited()
+                || materializer.baseLock().hasQueuedThreads();
+    }
+
+    private boolean hasSegmentBegun() {
+        return begunSegments.get() > 0;
+    }
+
+    // --- the thread -----------------------------------------------------------------------------
+
+    /** Does the most urgent work, and returns how long to rest. */
+    private long maintain() {
+        boolean isMore = fullDisk.serve(this::tryToDrop);
+        long startNanos = System.nanoTime();
+        if (advanceIndex()) {
+            // Works half of the time at most, to leave the processor to others.
+            return System.nanoTime() - startNanos;
+        }
+        if (isMore || advanceArchive() || (isQuiet && compress())) {
+            return 0;
+        }
+        protectArchive();
+        long restNanos = isQuiet ? RECHECK_NANOS : QUIET_NANOS;
+        isQuiet = !hasSegmentBegun();
+        return isDropPending ? SOON_NANOS : restNanos;
+    }
+
+    private boolean tryToDrop() {
+        try {
+            if (hasSegmentBegun() && !fullDisk.isSpaceAwaited()) {
+                // A full disk frees only segments that the database holds, and may be too full
+                // to write it then.
+                base.tryToFlush();
+            }
+            return drop();
+        } catch (IOException | RuntimeException e) {
+            if (!task.isStopped()) {
+                warn(FailureText.of(e));
+            }
+            return false;
+        }
+    }
+
+    /** Checks the archive, and stores its whole trees, as far as either is due. */
+    private void protectArchive() {
+        replayPartNanos = System.nanoTime();
+        if (hasDerivedSpace()) {
+            archive.check(clock.instant(), this::shouldStopReplay);
+        }
+        storeTrees();
+    }
+
+    private void storeTrees() {
+        if (hasDerivedSpace()) {
+            archive.storeTrees(this::shouldStopReplay);
+        }
+    }
+
+    /** Makes a part of the history's index if one is due; returns whether another may be. */
+    private boolean advanceIndex() {
+        long last = materializer.tree().appliedIndex();
+        try {
+            if (!indexing.isDue(last) || fullDisk.isSpaceAwaited() || !hasDerivedSpace()) {
+                return false;
+            }
+            // A redaction deletes the index under this lock: no part of former entries may follow.
+            materializer.baseLock().lock();
+            try {
+                return indexing.advance(journal.snapshot(last), journal.id());
+            } finally {
+                materializer.baseLock().unlock();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot add the newest changes to the history index; will retry", e);
+            return false;
+        }
+    }
+
+    /** Archives some entries if that is due; returns whether it did. */
+    boolean advanceArchive() {
+        replayPartNanos = System.nanoTime();
+        return (archive.isUrgent() || (isQuiet && archive.isDue()))
+                && !fullDisk.isSpaceAwaited()
+                && archiveWithinSpace();
+    }
+
+    /** Compresses one ended segment. Returns whether there is more to do at once. */
+    boolean compress() {
+        try {
+            return journal.compressNext(this::restAsLong) || hasSegmentBegun();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot compress a journal segment; it stays uncompressed for now", e);
+            return false;
+        }
+    }
+
+    private boolean restAsLong(long workedNanos) {
+        task.rest(workedNanos);
+        return !task.isStopped() && !hasSegmentBegun() && !fullDisk.isSpaceAwaited();
+    }
+
+    // --- status ---------------------------------------------------------------------------------
+
+    /** How far back the history reaches. Any thread. */
+    public HistoryReach reach() {
+        return HistoryReach.of(
+                history, allBytesMax, journal.stat(), archive.state(), clock.millis());
+    }
+
+    /**
+     * When history was last deleted for lack of space, for a day; otherwise what lower limits are
+     * about to delete. Any thread.
+     */
+    public String loss() {
+        LimitChange coming = lowered;
+        return losses.warning().orElse(coming == null ? "" : coming.warning());
+    }
+
+    private void warn(String reason) {
+        if (!reason.equals(warned)) {
+            warned = reason;
+            LOG.warn(
+                    "old entries of the journal cannot be deleted, so the journal may exceed the --history limit; retrying every minute: {}",
+                    reason);
+        }
+    }
+
+    private static String remedy(String process) {
+        return "process %s is still reading the old journal entries; stop that process, or unmount its mount of a past tree (see 'jpmxcfs status')"
+                .formatted(process);
+    }
+
+    private Optional<String> readerProcess() {
+        return DataDirLock.holder(ReadOnlyJournal.lockFile(data.journal()), "POSIX");
+    }
+
+    /** Which process keeps old entries, and what to do about it; empty for none. Any thread. */
+    public String trouble() {
+        // The process may have ended since the last attempt.
+        return isBlocked ? readerProcess().map(Retention::remedy).orElse("") : "";
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

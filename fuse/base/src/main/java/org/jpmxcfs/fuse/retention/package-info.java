@@ -1,0 +1,2 @@
+/** Keeps the history within its limits and its disk, in the background. */
+package org.jpmxcfs.fuse.retention;
