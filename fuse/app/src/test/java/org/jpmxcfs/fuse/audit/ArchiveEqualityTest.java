@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.audit;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
@@ -16,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
@@ -29,6 +31,8 @@ import org.jpmxcfs.fuse.history.git.FastExport;
 import org.jpmxcfs.fuse.history.git.GitStream;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -47,6 +51,8 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,6 +65,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ArchiveEqualityTest {
     private static final int STEPS = 160;
     private static final int SAMPLES = 25;
+    private static final int DAMAGES_A_HISTORY = 25;
 
     private static final Pattern EPHEMERAL_STEP =
             Pattern.compile("^\\{\"index.*\"path\":\"(priv/lock/|[^\"]*(lrm|manager)_status)");
@@ -100,9 +107,39 @@ class ArchiveEqualityTest {
         }
     }
 
+    @Test
+    void shouldLoseOnlyWhatWrongBytesHaveHit() throws IOException {
+        checkDamage(directory, Optional.empty());
+    }
+
+    @Test
+    @NeedsRoot
+    void shouldLoseOnlyWhatABadBlockHasHit() throws IOException {
+        try (RottenDisk disk = RottenDisk.in(directory)) {
+            checkDamage(disk.path(), Optional.of(disk));
+        }
+    }
+
+    /** A history serves several seeds, of which {@code -Darchive.damages=N} sets the number. */
+    private static void checkDamage(Path place, Optional<RottenDisk> disk) throws IOException {
+        Random seeds = TestSeed.random();
+        int count = Integer.getInteger("archive.damages", 6);
+        List<Executable> checks = new ArrayList<>();
+        for (int i = 0; i < count; i += DAMAGES_A_HISTORY) {
+            DamagedHistory history =
+                    new DamagedHistory(place.resolve("history" + i), seeds.nextLong(), disk);
+            seeds.longs(Math.min(DAMAGES_A_HISTORY, count - i))
+                    .forEach(seed -> checks.add(() -> history.check(seed)));
+        }
+        assertAll(checks);
+    }
+
     private void disturb(BusyCluster whole, BusyCluster archived) throws IOException {
         switch (random.nextInt(24)) {
-            case 0, 1, 2 -> archived.node().archiveAll();
+            case 0, 1, 2 -> {
+                archived.node().archiveAll();
+                archived.node().archive.storeTrees(() -> false);
+            }
             case 3 -> killWhileArchiving(archived);
             case 4 -> dropSome(archived, 0);
             case 5 -> {
@@ -117,7 +154,7 @@ class ArchiveEqualityTest {
 
     /** Leaves any number of the last run's records, and none of its hashes. */
     private void killWhileArchiving(BusyCluster archived) throws IOException {
-        Path archive = OpenArchive.recordsIn(archived.data().journal());
+        Path archive = archived.data().archive().records();
         if (Files.notExists(archive)) {
             return;
         }
@@ -150,19 +187,17 @@ class ArchiveEqualityTest {
     }
 
     /** Makes small parts, so that the seam between the two indexes lies anywhere. */
-    private static void index(BusyCluster archived) throws IOException {
+    static void index(BusyCluster archived) throws IOException {
         DataDirectory data = archived.data();
         ChronicleJournal journal = archived.node().journal;
         HistoryIndexer ofJournal = SmallIndexer.of(data.journal(), data.base());
         while (ofJournal.advance(journal.snapshot(journal.lastIndex()), journal.id())) {
             // Each call adds a part.
         }
-        if (OpenArchive.isIn(data.journal())) {
+        if (data.archive().exists()) {
             HistoryIndexer ofArchive =
-                    SmallIndexer.of(
-                            OpenArchive.recordsIn(data.journal()),
-                            OpenArchive.baseIn(data.journal()));
-            try (OpenArchive open = OpenArchive.of(data.journal(), journal.id())) {
+                    SmallIndexer.of(data.archive().records(), data.archive().base());
+            try (OpenArchive open = OpenArchive.of(data.archive(), journal.id())) {
                 while (ofArchive.advance(open.entries(), journal.id())) {
                     // Each call adds a part.
                 }
@@ -268,7 +303,7 @@ class ArchiveEqualityTest {
                 .toList();
     }
 
-    private static Map<String, String> lastingFiles(OpenPast past, long index) throws IOException {
+    static Map<String, String> lastingFiles(OpenPast past, long index) throws IOException {
         Map<String, String> files = new TreeMap<>();
         try (PastState then = past.at(index, ProgressListener.NONE)) {
             assertEquals(index, then.index());

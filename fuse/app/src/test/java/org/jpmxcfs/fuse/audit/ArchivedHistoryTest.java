@@ -10,15 +10,26 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.past.EntryCursor;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.past.StoredHistory;
+import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.materializer.archive.WholeTree;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -146,7 +157,7 @@ class ArchivedHistoryTest {
         cluster.restart(() -> copy(cluster.data().path(), directory.resolve("earlier")));
         cluster.node().write("replaced.txt", "text");
         cluster.node().archiveAll();
-        Path archive = OpenArchive.directoryIn(cluster.data().journal());
+        Path archive = cluster.data().archive().directory();
         cluster.restart(
                 () -> {
                     Path earlier = directory.resolve("earlier");
@@ -192,7 +203,7 @@ class ArchivedHistoryTest {
     @Test
     void shouldCarryOutARedactionThatAnEarlierReleaseMadeOnlyInTheJournal() throws IOException {
         cluster.node().archiveAll();
-        Path archive = OpenArchive.directoryIn(cluster.data().journal());
+        Path archive = cluster.data().archive().directory();
         cluster.restart(() -> move(archive, directory.resolve("unknown")));
         cluster.redactPassword();
         cluster.restart(() -> move(directory.resolve("unknown"), archive));
@@ -225,7 +236,7 @@ class ArchivedHistoryTest {
         assertEquals(1, altered.status());
         assertTrue(
                 altered.err().matches("(?s).*in the archive.*were altered.*"), altered::toString);
-        cluster.node().archive.discard();
+        FileTree.delete(cluster.data().archive().directory());
         CommandRun.assertRefused("has no archive", run("audit", "verify", known));
     }
 
@@ -282,7 +293,7 @@ class ArchivedHistoryTest {
         assertEquals(
                 List.of(1, 0, 0), runs.stream().map(CommandRun::status).toList(), runs::toString);
         assertTrue(history().contains("ann@pve"), history());
-        assertTrue(history().contains("not recorded from"), history());
+        assertTrue(history().contains("lost from"), history());
     }
 
     private static void overwriteEnd(Path file) {
@@ -297,16 +308,184 @@ class ArchivedHistoryTest {
     }
 
     @Test
-    void shouldServeTheRecentHistoryWhileTheArchiveIsUnreadable() throws IOException {
+    void shouldServeTheRecentHistoryWhileAnArchiveWithoutTreesLacksItsBase() throws IOException {
         archiveAndDropJournal();
 
-        Files.writeString(OpenArchive.baseIn(cluster.data().journal()), "no database");
+        Files.writeString(cluster.data().archive().base(), "no database");
 
-        assertFalse(cluster.node().archive.advance(() -> false));
+        assertTrue(history().contains("memory"), history());
+        cluster.node().archive.check(Instant.now(), () -> false);
         assertTrue(
                 cluster.node().archive.trouble().contains("base.db"),
                 cluster.node().archive::trouble);
-        assertTrue(history().contains("memory"), history());
+    }
+
+    @Test
+    void shouldShowAllAgainWhenADamagedFileIsPutBack() throws IOException {
+        archiveAndDropJournal();
+        cluster.restart(() -> {});
+        archiveAndDropJournal();
+        String whole = history();
+        Archive archive = cluster.node().archive;
+        Path file = archive.state().orElseThrow().records().segments().get(0).file();
+        byte[] backup = Files.readAllBytes(file);
+        overwriteEnd(file);
+        archive.check(Instant.now().plus(Duration.ofDays(6)), () -> false);
+        assertEquals("", archive.trouble());
+
+        archive.check(Instant.now().plus(Duration.ofDays(7)), () -> false);
+
+        assertTrue(archive.trouble().contains(file.toString()), archive::trouble);
+        assertTrue(history().contains("damage in the archive"), history());
+        Files.write(file, backup);
+        archive.check(Instant.now().plus(Duration.ofDays(7)), () -> false);
+        assertEquals("", archive.trouble());
+        assertEquals(whole, history());
+    }
+
+    @Test
+    void shouldRedactAFileAgainThatComesBackFromABackup() throws IOException {
+        archiveAndDropJournal();
+        cluster.restart(() -> {});
+        archiveAndDropJournal();
+        Archive archive = cluster.node().archive;
+        Path file = archive.state().orElseThrow().records().segments().get(0).file();
+        byte[] backup = Files.readAllBytes(file);
+        cluster.redactPassword();
+        overwriteEnd(file);
+        Instant later = Instant.now().plus(Duration.ofDays(7));
+        archive.check(later, () -> false);
+        cluster.carryOutRedactions();
+
+        Files.write(file, backup);
+        archive.check(later, () -> false);
+        cluster.carryOutRedactions();
+
+        assertFalse(StoredTexts.in(cluster.data().journal()).contains(password));
+    }
+
+    @Test
+    void shouldRedactWholeTreesThatAnEarlierReleaseHasSkipped() throws IOException {
+        cluster.node().write("token.txt", "first " + password);
+        cluster.restart(() -> {});
+        cluster.node().archiveAll();
+        cluster.restart(() -> {});
+        cluster.pause(Duration.ofMinutes(1));
+        work();
+        cluster.node().archiveAll();
+        Path trees = cluster.data().archive().trees();
+        FileTree.delete(trees);
+        storeTreeAtNewestSegment();
+        assertTrue(treesHold(password));
+        cluster.node().write("token.txt", "second");
+        Path earlier = directory.resolve("earlier");
+        copy(trees, earlier);
+        cluster.redactPassword();
+        assertFalse(treesHold(password));
+        copy(earlier, trees);
+        Files.writeString(trees.resolveSibling("redacted-trees"), "");
+
+        cluster.carryOutRedactions();
+
+        assertFalse(treesHold(password));
+    }
+
+    private void storeTreeAtNewestSegment() throws IOException {
+        Path trees = Files.createDirectory(cluster.data().archive().trees());
+        try (OpenPast past = OpenPast.of(cluster.data())) {
+            OpenArchive archive = past.stored().archive().orElseThrow();
+            List<JournalStat.SegmentStat> segments = archive.records().stat().segments();
+            long first = segments.get(segments.size() - 1).firstIndex();
+            WholeTree place = archive.entries().placeOfTree(trees, first).orElseThrow();
+            try (PastState then = past.at(place.index(), ProgressListener.NONE)) {
+                place.write(then.tree(), then.tree().entries());
+            }
+        }
+    }
+
+    private boolean treesHold(String text) throws IOException {
+        List<WholeTree> trees = WholeTree.listIn(cluster.data().archive().trees());
+        assertEquals(1, trees.size());
+        Tree tree = trees.get(0).load();
+        byte[] content = tree.content(Location.of("token.txt")).toBytes();
+        return new String(content, StandardCharsets.US_ASCII).contains(text);
+    }
+
+    @Test
+    void shouldRedactTheJournalWhileTheArchiveCannotBeOpened() throws IOException {
+        archiveAndDropJournal();
+        String recent = cluster.usePassword();
+        cluster.requestRedaction(recent);
+        Files.createFile(cluster.data().archive().records().resolve("stray"));
+
+        cluster.carryOutRedactions();
+
+        Files.delete(cluster.data().archive().records().resolve("stray"));
+        assertFalse(StoredTexts.in(cluster.data().journal()).contains(recent));
+        assertTrue(cluster.node().archive.lacksRedaction("r1"));
+    }
+
+    @Test
+    void shouldShowTheArchiveBeforeARenewedBase() throws IOException {
+        archiveAndDropJournal();
+
+        cluster.restart(() -> assertTrue(cluster.data().base().toFile().delete()));
+
+        assertTrue(history().contains("ann@pve"), history());
+        assertTrue(history().contains("not recorded from"), history());
+        cluster.node().archive.load();
+        assertTrue(cluster.node().archive.isUrgent());
+    }
+
+    @Test
+    void shouldKeepTheArchiveWhileASnapshotReplacesTheJournal() throws IOException {
+        Archive archive = cluster.node().archive;
+        cluster.node().archiveAll();
+        long last = archive.lastIndex();
+        cluster.node().materializer.flush();
+
+        cluster.node().journal.restartAt(1);
+        archive.catchUp();
+        archive.load();
+        archive.advance(() -> false);
+
+        assertEquals(last, archive.lastIndex());
+        assertEquals(List.of(), cluster.data().keptCopies());
+    }
+
+    @Test
+    void shouldNameEachRangeThatTheStoredHistoryLacks() throws IOException {
+        long deleted = cluster.node().lastIndex();
+        work();
+        cluster.node().dropJournalUpTo(deleted);
+        archiveAndDropJournal();
+        long archived = cluster.node().archive.lastIndex();
+        long unarchived = cluster.node().lastIndex();
+        work();
+        cluster.node().dropJournalUpTo(unarchived);
+        List<EntryCursor.Missing> missing = new ArrayList<>();
+        long lastKept = 0;
+
+        try (StoredHistory stored = StoredHistory.open(cluster.data());
+                EntryCursor cursor = stored.entriesAfter(0, Long.MAX_VALUE, null)) {
+            for (var item = cursor.next(); item.isPresent(); item = cursor.next()) {
+                if (item.get() instanceof EntryCursor.Missing range) {
+                    missing.add(range);
+                } else {
+                    lastKept = item.get().lastIndex();
+                }
+            }
+        }
+
+        assertEquals(
+                List.of(
+                        new EntryCursor.Missing(
+                                new EntryRange(1, deleted), EntryCursor.Cause.DELETED),
+                        new EntryCursor.Missing(
+                                new EntryRange(archived + 1, unarchived),
+                                EntryCursor.Cause.NOT_RECORDED)),
+                missing);
+        assertEquals(cluster.node().lastIndex(), lastKept);
     }
 
     private String history() {

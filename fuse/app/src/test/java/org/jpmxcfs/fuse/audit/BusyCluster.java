@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -46,6 +48,7 @@ final class BusyCluster implements AutoCloseable {
 
     private final Path directory;
     private final Random random;
+    private final InstantSource clock;
     private final long[] requestIds = new long[NODE_COUNT + 1];
     private final List<Entry> recent = new ArrayList<>();
     private final List<String> passwords = new ArrayList<>(); // replaced, and not redacted yet
@@ -60,10 +63,27 @@ final class BusyCluster implements AutoCloseable {
     }
 
     BusyCluster(Path directory, long seed, Instant start) throws IOException {
+        this(directory, seed, start, /* hasOwnClock= */ false);
+    }
+
+    /** A copy of a stopped node, which continues with the passwords and requests of that one. */
+    BusyCluster(Path directory, BusyCluster original) {
+        this.directory = directory;
+        this.random = new Random(1);
+        this.timeMillis = original.timeMillis;
+        this.clock = InstantSource.system();
+        this.redactionCount = original.redactionCount;
+        System.arraycopy(original.requestIds, 0, requestIds, 0, requestIds.length);
+        passwords.addAll(original.passwords);
+    }
+
+    /** With a clock of its own, its segments have the times of their entries. */
+    BusyCluster(Path directory, long seed, Instant start, boolean hasOwnClock) throws IOException {
+        this.clock = hasOwnClock ? () -> Instant.ofEpochMilli(timeMillis) : InstantSource.system();
         this.directory = directory;
         this.random = new Random(seed);
         this.timeMillis = start.toEpochMilli();
-        this.node = StoredNode.open(directory);
+        this.node = StoredNode.open(directory, clock);
         for (String path : List.of("priv", "priv/lock", "ha", "nodes")) {
             append(1, VIM, new Mutation.MakeDirectory(Location.of(path)));
         }
@@ -81,14 +101,22 @@ final class BusyCluster implements AutoCloseable {
     }
 
     DataDirectory data() {
-        return node.data();
+        return new DataDirectory(directory);
     }
 
     /** Stops the node, lets a task change its files, and starts it again. */
     void restart(Runnable meanwhile) throws IOException {
-        node.close();
+        close();
         meanwhile.run();
-        node = StoredNode.open(directory);
+        open();
+    }
+
+    void open() throws IOException {
+        node = StoredNode.open(directory, clock);
+    }
+
+    void pause(Duration time) {
+        timeMillis += time.toMillis();
     }
 
     // --- what happens ---------------------------------------------------------------------------
@@ -395,6 +423,9 @@ final class BusyCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        node.close();
+        StoredNode open = node;
+        try (open) {
+            node = null;
+        }
     }
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
-import org.jpmxcfs.fuse.archive.OpenArchive;
+import org.jpmxcfs.fuse.archive.ArchiveFiles;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
@@ -28,7 +28,7 @@ final class StoredTexts {
                 if (Files.isRegularFile(path)) {
                     all.append(ofFile(path));
                 } else if (path.equals(directory)
-                        || path.equals(OpenArchive.recordsIn(directory))) {
+                        || path.equals(new ArchiveFiles(directory).records())) {
                     addEntries(path, all); // delta coding hides texts from a search
                 }
             }

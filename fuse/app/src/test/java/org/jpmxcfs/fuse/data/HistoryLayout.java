@@ -97,6 +97,12 @@ record HistoryLayout(
         return harmed(damage).map(Span::last).max(Long::compare).map(checkpoints::higher);
     }
 
+    /** Whether a harmed segment can hold entries after those of the database. */
+    boolean mayHaveNewest(RandomDamage.Harm harm, long databaseIndex) {
+        long last = segments.get(harm.path()).last();
+        return last > databaseIndex || last == lastIndex;
+    }
+
     private Stream<Span> harmed(RandomDamage damage) {
         return damage.harms().stream()
                 .filter(harm -> harm.target() == Target.SEGMENT)

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.log.util.FileTree;
 
 /** Harms a copy of a node's data directory up to three times, and records how. */
@@ -21,6 +22,8 @@ final class RandomDamage {
         REMOVE,
         TRUNCATE,
         FLIP,
+        /** A block cannot be read. A copy would fail, so each attempt does it to its own. */
+        ROT,
         OVERLAY,
         REFRESH
     }
@@ -36,7 +39,10 @@ final class RandomDamage {
         REACHED("\\.reached/.*"),
         ALL_DATABASES("[^/]*\\.db"),
         JOURNAL("journal"),
-        DIRECTORY("");
+        DIRECTORY(""),
+        /** Identity and votes of a member, which nothing can replace. */
+        MEMBERSHIP("cluster/.*|node\\.json"),
+        OTHER(".*");
 
         private final Pattern paths;
 
@@ -83,6 +89,7 @@ final class RandomDamage {
     private final Random random;
     private final List<Harm> harms = new ArrayList<>();
     private final Consumer<String> transcript;
+    private long badOffset; // in the file that rots
 
     RandomDamage(
             Path directory,
@@ -142,6 +149,31 @@ final class RandomDamage {
         }
     }
 
+    /** Harms one file of any kind. Half of the seeds get a bad block. */
+    void inflictOne() throws IOException {
+        while (harms.isEmpty()) {
+            String path = anyOf(Target.OTHER.in(directory));
+            if (Files.isRegularFile(directory.resolve(path))) {
+                Target target =
+                        Stream.of(Target.values())
+                                .filter(one -> one.paths.matcher(path).matches())
+                                .findFirst()
+                                .orElseThrow();
+                Action other = anyOf(List.of(Action.FLIP, Action.TRUNCATE, Action.REMOVE));
+                spoil(random.nextBoolean() ? Action.ROT : other, target, path);
+            }
+        }
+    }
+
+    /** Makes the bad blocks in a copy of the directory. */
+    void rotIn(Path copy, RottenDisk disk) throws IOException {
+        for (Harm harm : harms) {
+            if (harm.action() == Action.ROT) {
+                disk.rot(copy.resolve(harm.path()), badOffset);
+            }
+        }
+    }
+
     private void inflictAny() throws IOException {
         switch (random.nextInt(18)) {
             case 0 -> removeAll(Target.ALL_DATABASES);
@@ -188,6 +220,11 @@ final class RandomDamage {
             return;
         }
         int at = Math.max(0, used[(int) (random.nextDouble() * used.length)] - random.nextInt(4));
+        if (action == Action.ROT) {
+            badOffset = at;
+            note(harm, "at byte %d of %d".formatted(at, used[used.length - 1] + 1));
+            return;
+        }
         if (action == Action.FLIP) {
             bytes[at] = (byte) (bytes[at] ^ (1 << random.nextInt(Byte.SIZE)));
         }

@@ -20,8 +20,13 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.transport.raft.node.MarkFile;
+import org.jpmxcfs.transport.raft.node.MemberMarks;
 
 /** What an administrator can do with a data directory, on a copy. All output is transcribed. */
 final class RecoveryAttempt {
@@ -46,6 +51,11 @@ final class RecoveryAttempt {
             return served.filter(Served::hasRejoined).isPresent();
         }
 
+        /** Whether a member has cut its journal, and so does not vote before it has caught up. */
+        boolean fetchesTheRest() {
+            return served.filter(Served::isMemberInDoubt).isPresent();
+        }
+
         boolean isRebuild() {
             return tree().filter(tree -> !tree.equals(TreeImage.EMPTY)).isPresent()
                     && (!hadDatabase || text.contains("was rebuilt"));
@@ -58,15 +68,14 @@ final class RecoveryAttempt {
      * @param openedIndex the last entry that the start has applied
      * @param tree on a member also with the entries after its commit mark
      */
-    record Served(long openedIndex, TreeImage tree, boolean hasRejoined) {}
+    record Served(long openedIndex, TreeImage tree, boolean hasRejoined, boolean isMemberInDoubt) {}
 
     private final DataDirectory data;
     private final NodeLife life;
     private final Consumer<String> transcript;
 
-    RecoveryAttempt(Path original, Path copy, NodeLife life, Consumer<String> transcript)
-            throws IOException {
-        this.data = new DataDirectory(DirectoryCopy.EXACT.copy(original, copy));
+    RecoveryAttempt(Path copy, NodeLife life, Consumer<String> transcript) throws IOException {
+        this.data = new DataDirectory(copy);
         this.life = life;
         this.transcript =
                 line ->
@@ -107,7 +116,28 @@ final class RecoveryAttempt {
             return new Start(
                     text.toString(),
                     hadDatabase,
-                    Optional.of(new Served(openedIndex, tree, hasRejoined)));
+                    Optional.of(
+                            new Served(
+                                    openedIndex,
+                                    tree,
+                                    hasRejoined,
+                                    node.marks().isPresent()
+                                            && node.journal().doubt() == Doubt.ANYTHING)));
+        }
+    }
+
+    /** Lets a member record so many further changes that a bridge has room before its outline. */
+    void recordMoreChanges() throws IOException {
+        try (OpenStorage node = OpenStorage.of(data, InstantSource.system(), notice -> {})) {
+            node.catchUp();
+            for (int i = 0; i < 200; i++) {
+                Mutation change = new Mutation.SetMtime(Location.of("own"), i + 1);
+                Entry entry = new Entry(node.journal().lastIndex() + 1, 1, 1, 0, 1_000, change);
+                node.journal().append(entry);
+                node.materializer().apply(entry);
+            }
+            node.saveCommitted();
+            MemberMarks.saveOutline(node.marks().orElseThrow(), node.journal().lastIndex());
         }
     }
 

@@ -21,6 +21,8 @@ import org.jpmxcfs.fuse.data.NodeLife.Role;
 import org.jpmxcfs.fuse.data.RandomDamage.Action;
 import org.jpmxcfs.fuse.data.RandomDamage.Target;
 import org.jpmxcfs.fuse.data.RecoveryAttempt.Start;
+import org.jpmxcfs.log.RottenDisk;
+import org.jpmxcfs.transport.raft.node.MarkFile;
 
 /**
  * One seed: a life, its damage, and the judgement of each {@link RecoveryProperty} that applies.
@@ -35,6 +37,7 @@ final class RecoveryCase {
     private final Path directory;
     private final Path damaged;
     private final NodeLife.Origins origins;
+    private final Optional<RottenDisk> disk;
     private final Random random;
     private final NodeLife life;
     private final List<NodeLife> lives = new ArrayList<>(); // also the other node's, once needed
@@ -43,6 +46,13 @@ final class RecoveryCase {
     private final Map<RecoveryProperty, Boolean> results = new EnumMap<>(RecoveryProperty.class);
 
     RecoveryCase(long seed, Path directory, NodeLife.Origins origins) throws IOException {
+        this(seed, directory, origins, Optional.empty());
+    }
+
+    /** On a disk whose blocks can rot, only one file is damaged, for which more is promised. */
+    RecoveryCase(long seed, Path directory, NodeLife.Origins origins, Optional<RottenDisk> disk)
+            throws IOException {
+        this.disk = disk;
         this.directory = directory;
         this.origins = origins;
         damaged = directory.resolve("damaged");
@@ -71,8 +81,19 @@ final class RecoveryCase {
             DirectoryCopy.EXACT.copy(life.data().path(), damaged);
             HistoryLayout layout = HistoryLayout.of(life);
             transcript.add(layout.toString());
-            damage.inflict();
+            if (disk.isPresent()) {
+                damage.inflictOne();
+            } else {
+                damage.inflict();
+            }
+            if (damage.isWithin(Target.MEMBERSHIP) && !damage.harms().isEmpty()) {
+                judgeMembership();
+                return results;
+            }
             Start first = judgeStarts(layout);
+            if (disk.isPresent()) {
+                judgeOneDamagedFile(first, layout);
+            }
             judgeInspection(first);
             judgeRepair(first, layout);
             expect(RecoveryProperty.NO_UNCHECKED_EXCEPTION, true);
@@ -110,7 +131,11 @@ final class RecoveryCase {
     }
 
     private RecoveryAttempt attempt(String name) throws IOException {
-        return new RecoveryAttempt(damaged, directory.resolve(name), life, transcript::add);
+        Path copy = DirectoryCopy.EXACT.copy(damaged, directory.resolve(name));
+        if (disk.isPresent()) {
+            damage.rotIn(copy, disk.get());
+        }
+        return new RecoveryAttempt(copy, life, transcript::add);
     }
 
     // --- starts ---------------------------------------------------------------------------------
@@ -150,9 +175,58 @@ final class RecoveryCase {
                             : rebuilt.tree().equals(first.tree());
             expect(
                     RecoveryProperty.REBUILD_SERVES_THE_SAME,
-                    isSame || rebuilt.isRefused() || rebuilt.hasRejoined());
+                    isSame
+                            || rebuilt.isRefused()
+                            || rebuilt.hasRejoined()
+                            || rebuilt.fetchesTheRest());
         }
         return first;
+    }
+
+    /** A start waits for the administrator only where it would give up acknowledged changes. */
+    private void judgeOneDamagedFile(Start start, HistoryLayout layout) throws IOException {
+        RandomDamage.Harm harm = damage.harms().get(0);
+        boolean isSegment = harm.target() == Target.SEGMENT;
+        boolean isMember = life.role() == Role.MEMBER;
+        if (start.isRefused()) {
+            boolean isOfTwo =
+                    isMember && MarkFile.open(life.data().mark()).mark().members().size() < 3;
+            boolean hasOnlyCopy =
+                    !isMember && isSegment && layout.mayHaveNewest(harm, life.writtenIndex());
+            // Without a file, the journal only looks like an older copy, whose votes may be lost.
+            boolean isUnmarked =
+                    isMember
+                            && isSegment
+                            && harm.action() != Action.ROT
+                            && harm.action() != Action.FLIP;
+            expect(
+                    RecoveryProperty.ONE_DAMAGED_FILE_KEEPS_THE_MOUNT,
+                    (isOfTwo && isSegment) || hasOnlyCopy || isUnmarked);
+            if (harm.action() == Action.ROT) {
+                expect(
+                        RecoveryProperty.REFUSAL_NAMES_THE_FILE,
+                        start.text().contains("/journal/2"));
+            }
+            return;
+        }
+        expect(RecoveryProperty.ONE_DAMAGED_FILE_KEEPS_THE_MOUNT, true);
+        if (!isSegment || (!isMember && harm.action() == Action.ROT)) {
+            expect(
+                    RecoveryProperty.ONE_DAMAGED_FILE_KEEPS_THE_TREE,
+                    isNewest(start) || mayBeEdited());
+        } else if (isMember && harm.action() == Action.ROT && !isNewest(start)) {
+            expect(
+                    RecoveryProperty.MEMBER_DOUBTS_WHAT_IT_HAS_LOST,
+                    start.hasRejoined() || start.fetchesTheRest());
+        }
+    }
+
+    private void judgeMembership() throws IOException {
+        Start start = attempt("started").start();
+        if (start.isRefused()) {
+            String path = damage.harms().get(0).path();
+            expect(RecoveryProperty.REFUSAL_NAMES_THE_FILE, start.text().contains(path));
+        }
     }
 
     /** A backup cannot be told from a lagging database unless that was written since. */
@@ -256,7 +330,8 @@ final class RecoveryCase {
         expect(RecoveryProperty.CHECK_PREDICTS_REFUSAL, isPredicted);
         if (isPredicted) {
             judgeStatements(next.get(), first, RecoveryProperty.CHECK_PREDICTS_ENTRY);
-            if (first.isRebuild()) {
+            // The check reads a copy, in which a bad block of the log only ends that log.
+            if (first.isRebuild() && !damage.has(Action.ROT, Target.WAL)) {
                 expect(RecoveryProperty.CHECK_PREDICTS_ENTRY, ENTRY.matcher(next.get()).find());
             }
         }
@@ -280,7 +355,11 @@ final class RecoveryCase {
                             .mapToLong(bridge -> Long.parseLong(bridge.group(1)))
                             .max()
                             .orElse(0);
-            judgeHistory(before, node.pastTrees(layout.samples()), first, layout, bridgeEnd);
+            if (life.role() == Role.MEMBER && hasRoomLater(plan, first, layout)) {
+                judgeLaterRepair();
+            } else {
+                judgeHistory(before, node.pastTrees(layout.samples()), first, layout, bridgeEnd);
+            }
         }
         Start repaired = judged(node.start());
         if (first.hasRejoined()) {
@@ -290,6 +369,26 @@ final class RecoveryCase {
         } else if (first.text().contains("journal repair")) {
             expect(RecoveryProperty.ADVISED_REPAIR_HELPS, !repaired.isRefused());
         }
+    }
+
+    private boolean hasRoomLater(String plan, Start first, HistoryLayout layout) {
+        return plan.contains("found:")
+                && !plan.contains("plan:")
+                && isNewest(first)
+                && damage.isWithin(Target.SEGMENT, Target.WRITTEN, Target.REACHED)
+                && layout.checkpointAfter(damage)
+                        .filter(index -> index <= layout.bridgeEndMax())
+                        .isPresent();
+    }
+
+    /** A bridge needs room for its transfer before a member's outline, as the advice says. */
+    private void judgeLaterRepair() throws IOException {
+        RecoveryAttempt node = attempt("later");
+        node.recordMoreChanges();
+        node.run("journal", "repair");
+        expect(
+                RecoveryProperty.ADVISED_REPAIR_HELPS,
+                node.run("journal", "verify").contains("intact"));
     }
 
     /** The damaged entries are known only by their segments. */

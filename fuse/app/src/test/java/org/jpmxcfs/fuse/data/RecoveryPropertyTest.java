@@ -10,6 +10,9 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.util.FileTree;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +21,8 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random lives of a node, random damage, and what a start and the commands make of it.
@@ -50,6 +55,19 @@ class RecoveryPropertyTest {
 
     @Test
     void shouldRecoverFromAnyDamageAndSayWhatIsLost() throws IOException {
+        judgeSeeds(SEED_COUNT, Optional.empty());
+    }
+
+    /** On btrfs, the journal also has the appender of ZFS. */
+    @Test
+    @NeedsRoot
+    void shouldKeepTheMountWhenOneFileIsDamaged() throws IOException {
+        try (RottenDisk disk = RottenDisk.in(temp)) {
+            judgeSeeds(Integer.getInteger("recovery.seeds", 24), Optional.of(disk));
+        }
+    }
+
+    private void judgeSeeds(int count, Optional<RottenDisk> disk) throws IOException {
         // given
         long first = Long.getLong("recovery.first", TestSeed.get() % 1_000_000);
         NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
@@ -57,9 +75,9 @@ class RecoveryPropertyTest {
         Map<RecoveryProperty, List<Failure>> failures = new EnumMap<>(RecoveryProperty.class);
 
         // when
-        for (long seed = first; seed < first + SEED_COUNT; seed++) {
-            Path directory = temp.resolve(Long.toString(seed));
-            RecoveryCase one = new RecoveryCase(seed, directory, origins);
+        for (long seed = first; seed < first + count; seed++) {
+            Path directory = disk.map(RottenDisk::path).orElse(temp).resolve(Long.toString(seed));
+            RecoveryCase one = new RecoveryCase(seed, directory, origins, disk);
             for (Map.Entry<RecoveryProperty, Boolean> result : one.run().entrySet()) {
                 judgedCounts.merge(result.getKey(), 1, Integer::sum);
                 if (!result.getValue()) {
@@ -76,20 +94,23 @@ class RecoveryPropertyTest {
         assertTrue(failures.isEmpty(), () -> report(failures, judgedCounts));
     }
 
-    /** The start of this member finds only the later of two gaps, which a repair could remove. */
-    @Test
-    void shouldAdviseNoRepairThatAnEarlierGapPrevents() throws IOException {
+    /**
+     * With the first seed, the start of a member finds only the later of two gaps. With the second,
+     * a bridge would end one entry after the member's outline.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {500_120, 689_465})
+    void shouldRecoverAMemberWhoseGapsNoBridgeCloses(long seed) throws IOException {
         // given
         NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
-        RecoveryCase twoGaps = new RecoveryCase(500_120, temp.resolve("case"), origins);
+        RecoveryCase member = new RecoveryCase(seed, temp.resolve("case"), origins);
 
         // when
-        Map<RecoveryProperty, Boolean> results = twoGaps.run();
+        Map<RecoveryProperty, Boolean> results = member.run();
 
         // then
-        assertTrue(
-                twoGaps.transcript().contains("the data cannot be repaired"), twoGaps::transcript);
-        assertFalse(results.containsValue(false), twoGaps::transcript);
+        assertTrue(member.transcript().contains("cannot be read"), member::transcript);
+        assertFalse(results.containsValue(false), member::transcript);
     }
 
     private static String report(

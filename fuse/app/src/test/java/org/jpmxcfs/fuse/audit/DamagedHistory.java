@@ -1,0 +1,301 @@
+package org.jpmxcfs.fuse.audit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.archive.CheckNote;
+import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.LossNote;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.RottenDisk;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.materializer.archive.WholeTree;
+
+/**
+ * A stopped node with some days in its archive, of which copies get one damaged file each. Damage
+ * may cost the changes of that file up to the next whole tree, and nothing else.
+ */
+final class DamagedHistory {
+    private static final int DAYS = 6;
+    private static final int STEPS_A_DAY = 8;
+    private static final Pattern CHANGE = Pattern.compile("(?m)^ *(\\d+)  ([a-z]{8}) ");
+
+    /** The tree and the journal have their own test. */
+    private static final Pattern OF_THE_TREE =
+            Pattern.compile("config\\.db.*|base\\.db|journal/[^/]*\\.cq4.*|.*/\\.queue/.*|.*-shm");
+
+    private enum Harm {
+        FLIP,
+        TRUNCATE,
+        REMOVE,
+        ROT
+    }
+
+    private final Path directory;
+    private final Optional<RottenDisk> disk;
+    private final BusyCluster original;
+    private final NavigableSet<Long> dayEnds = new TreeSet<>(); // entries
+    private final NavigableMap<Long, String> changes; // IDs by number
+    private final NavigableMap<Long, Map<String, String>> trees = new TreeMap<>();
+    private final List<String> passwords = new ArrayList<>();
+
+    DamagedHistory(Path directory, long seed, Optional<RottenDisk> disk) throws IOException {
+        this.directory = directory;
+        this.disk = disk;
+        Instant start = BusyCluster.start().minus(Duration.ofDays(DAYS + 1L));
+        original =
+                new BusyCluster(
+                        directory.resolve("original"), seed, start, /* hasOwnClock= */ true);
+        try (original) {
+            for (int day = 0; day < DAYS; day++) {
+                live(day);
+            }
+            try (AuditTrail trail = original.trail()) {
+                trail.advance();
+            }
+        }
+        changes = changesIn(original.data());
+        assertTrue(WholeTree.listIn(original.data().archive().trees()).size() >= DAYS - 2);
+        try (OpenPast past = OpenPast.of(original.data())) {
+            for (long end : dayEnds) {
+                trees.put(end, ArchiveEqualityTest.lastingFiles(past, end));
+            }
+        }
+    }
+
+    private void live(int day) throws IOException {
+        original.pause(Duration.ofHours(25));
+        for (int i = 0; i < STEPS_A_DAY; i++) {
+            original.step();
+        }
+        passwords.add(original.usePassword());
+        original.editGuest();
+        original.node().archiveAll();
+        original.node().archive.storeTrees(() -> false);
+        ArchiveEqualityTest.index(original);
+        if (day == DAYS - 2) {
+            original.node().dropJournalUpTo(dayEnds.last());
+        }
+        dayEnds.add(original.node().lastIndex());
+    }
+
+    /** Damages one file of a copy, and checks all that is promised. */
+    void check(long seed) throws IOException {
+        Random random = new Random(seed);
+        Path copy = directory.resolve("copy");
+        FileTree.delete(copy);
+        FileTree.copy(original.data().path(), copy);
+        DataDirectory data = new DataDirectory(copy);
+        Path file = anyFileOf(data, random);
+        String harm =
+                "seed %d, %s of %s".formatted(seed, damage(file, random), copy.relativize(file));
+        try (BusyCluster node = new BusyCluster(copy, original)) {
+            boolean isOnlyCopy =
+                    file.equals(data.archive().base())
+                            || (file.getParent().equals(data.archive().records())
+                                    && file.toString().contains(".cq4"));
+            assertHistory(data, isOnlyCopy);
+            node.open();
+            maintain(node);
+            assertNamed(node, file);
+            assertHistory(data, isOnlyCopy);
+            assertTrees(data, isOnlyCopy);
+            boolean isRedactedFirst = random.nextBoolean();
+            String password = passwords.get(DAYS - 1);
+            if (isRedactedFirst) {
+                redact(node, password);
+            }
+            node.restart(
+                    () -> {
+                        run(data, "journal", "repair", "--yes");
+                        run(data, "journal", "verify");
+                    });
+            maintain(node);
+            assertEquals("", node.node().archive.trouble());
+            assertHistory(data, isOnlyCopy);
+            if (!isRedactedFirst) {
+                assertTrees(data, isOnlyCopy);
+                redact(node, password);
+            }
+            node.carryOutRedactions();
+            assertEquals(List.of(), holdersOf(password, data));
+        } catch (IOException | RuntimeException | AssertionError e) {
+            throw new AssertionError(harm + ": " + e, e);
+        }
+    }
+
+    // --- damage ---------------------------------------------------------------------------------
+
+    /** Half of the seeds hit the archive's records. */
+    private static Path anyFileOf(DataDirectory data, Random random) throws IOException {
+        boolean isOfRecords = random.nextBoolean();
+        try (Stream<Path> all = Files.walk(data.path())) {
+            List<Path> files =
+                    all.filter(Files::isRegularFile)
+                            .filter(file -> file.toFile().length() > 0)
+                            .filter(
+                                    file ->
+                                            !OF_THE_TREE
+                                                    .matcher(
+                                                            data.path().relativize(file).toString())
+                                                    .matches())
+                            .filter(file -> isOfRecords == file.toString().contains(".cq4"))
+                            .sorted()
+                            .toList();
+            return files.get(random.nextInt(files.size()));
+        }
+    }
+
+    private String damage(Path file, Random random) throws IOException {
+        Harm harm =
+                disk.isPresent() && random.nextBoolean()
+                        ? Harm.ROT
+                        : Harm.values()[random.nextInt(Harm.ROT.ordinal())];
+        byte[] bytes = Files.readAllBytes(file);
+        int at = random.nextInt(bytes.length);
+        // SQLite has no checksums, and unlike a base these have none of ours.
+        if (harm == Harm.FLIP && file.toString().matches(".*(objects|bounds)\\.db")) {
+            at = random.nextInt("SQLite format 3".length());
+        }
+        switch (harm) {
+            case FLIP -> {
+                bytes[at] = (byte) (bytes[at] ^ (1 << random.nextInt(Byte.SIZE)));
+                Files.write(file, bytes);
+            }
+            case TRUNCATE -> Files.write(file, Arrays.copyOf(bytes, at));
+            case REMOVE -> Files.delete(file);
+            case ROT -> disk.orElseThrow().rot(file, at);
+        }
+        return "%s at byte %d of %d".formatted(harm, at, bytes.length);
+    }
+
+    // --- the daemon -----------------------------------------------------------------------------
+
+    /** Does what the daemon does within a week. */
+    private static void maintain(BusyCluster node) throws IOException {
+        Archive archive = node.node().archive;
+        archive.load();
+        archive.check(Instant.now().plus(Duration.ofDays(8)), () -> false);
+        node.runHa();
+        node.node().archiveAll();
+        archive.storeTrees(() -> false);
+        node.trail().advance();
+    }
+
+    private static void redact(BusyCluster node, String password) throws IOException {
+        node.requestRedaction(password);
+        node.carryOutRedactions();
+        assertEquals(List.of(), holdersOf(password, node.data()));
+    }
+
+    // --- what is promised -----------------------------------------------------------------------
+
+    /** A missing file is named by the next one. */
+    private static void assertNamed(BusyCluster node, Path file) throws IOException {
+        String health =
+                node.node().archive.trouble() + LossNote.in(node.data()).warning().orElse("");
+        if (CommandRun.on(node.data(), "journal", "verify").status() != 0) {
+            assertTrue(health.contains(file.toString()) || health.contains(".cq4"), health);
+        }
+    }
+
+    private void assertHistory(DataDirectory data, boolean isOnlyCopy) {
+        NavigableMap<Long, String> missing = new TreeMap<>(changes);
+        changesIn(data).forEach(missing::remove);
+        assertTrue(missing.isEmpty() || isOnlyCopy, () -> "missing: " + missing);
+        assertWithinTwoDays(missing.navigableKeySet());
+        String newest = changes.lastEntry().getValue();
+        assertTrue(
+                run(data, "show", BusyCluster.STORAGES, "--at=" + newest)
+                        .out()
+                        .contains("/var/lib/vz"));
+    }
+
+    private void assertTrees(DataDirectory data, boolean isOnlyCopy) throws IOException {
+        NavigableSet<Long> differing = new TreeSet<>();
+        try (OpenPast past = OpenPast.of(data)) {
+            for (Map.Entry<Long, Map<String, String>> tree : trees.entrySet()) {
+                long index = tree.getKey();
+                if (index < past.timeline().baseIndex()
+                        || !ArchiveEqualityTest.lastingFiles(past, index).equals(tree.getValue())) {
+                    differing.add(index);
+                }
+            }
+            assertFalse(past.changesOf("").isEmpty());
+        }
+        assertTrue(differing.size() <= (isOnlyCopy ? 1 : 0), () -> "differing: " + differing);
+        assertWithinTwoDays(differing);
+    }
+
+    /** The damaged day, and the change that the next tree interrupts. The journal loses nothing. */
+    private void assertWithinTwoDays(NavigableSet<Long> lost) {
+        if (!lost.isEmpty()) {
+            String text = lost + " with days up to " + dayEnds;
+            assertTrue(dayEnds.subSet(lost.first(), lost.last()).size() <= 1, text);
+            assertTrue(dayEnds.tailSet(lost.last()).size() > 1, text);
+        }
+    }
+
+    private static NavigableMap<Long, String> changesIn(DataDirectory data) {
+        NavigableMap<Long, String> found = new TreeMap<>();
+        CHANGE.matcher(run(data, "history", "-n", "9999").out())
+                .results()
+                .forEach(change -> found.put(Long.parseLong(change.group(1)), change.group(2)));
+        assertTrue(found.size() > DAYS, found::toString);
+        return found;
+    }
+
+    /** The files with a text, except those that the command names as out of its reach. */
+    private static List<Path> holdersOf(String text, DataDirectory data) throws IOException {
+        List<Path> named = new ArrayList<>(data.keptCopies());
+        named.addAll(new CheckNote(data.archive()).damagedFiles());
+        List<Path> holders = new ArrayList<>();
+        try (Stream<Path> all = Files.walk(data.journal())) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                if (named.stream().noneMatch(file::startsWith) && textOf(file).contains(text)) {
+                    holders.add(file);
+                }
+            }
+        }
+        return holders;
+    }
+
+    private static String textOf(Path file) {
+        try (InputStream stored = Files.newInputStream(file);
+                InputStream in =
+                        file.toString().endsWith(".gz") ? new GZIPInputStream(stored) : stored) {
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+
+    private static CommandRun run(DataDirectory data, String... words) {
+        CommandRun run = CommandRun.on(data, words);
+        assertEquals(0, run.status(), run::toString);
+        return run;
+    }
+}
