@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -12,6 +13,8 @@ import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.view.ReleasedData;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,16 +60,50 @@ class RecordedArchiveTest {
         assertVerified(ARCHIVE_HASH, "34 confirmed");
     }
 
+    /** The sample has three archived days of edits, and one change in its journal. */
+    @Test
+    void shouldProtectTheArchiveOfAReleaseWithoutWholeTrees() throws IOException {
+        // given
+        DataDirectory data = ReleasedData.unpack("cc407538", directory);
+        List<String> changes = changesIn(run("history", "--all", "-n", "999"));
+        assertEquals(102, changes.size());
+        assertTrue(changes.containsAll(List.of("56  csxblvqz", "216  hvrlrwns", "830  lslffvnb")));
+        assertVerified(
+                "830:65d81b4cf7781e438a40cc6b56de292203d4081414f02c02eabc99133ac5a5b5",
+                "confirms the entries up to 830");
+        assertVerified(
+                "archive:386:f625d957684d90e4f5a3370355d2ce4b7543ebf124bd785d2eca0d4fe3411298",
+                "386 confirmed");
+
+        // when the daemon has run, and a file of the second day is lost
+        try (StoredNode node = StoredNode.open(data.path())) {
+            node.archive.load();
+            node.archive.storeTrees(() -> false);
+        }
+        Files.delete(data.archive().records().resolve("20261229-1936.cq4.gz"));
+        FileTree.delete(HistoryIndex.in(data.journal()));
+
+        // then
+        List<String> kept = changesIn(run("history", "--all", "-n", "999"));
+        assertEquals(
+                List.of(196, 200, 204, 208, 212, 216, 220, 224, 228, 232),
+                changes.stream()
+                        .filter(change -> !kept.contains(change))
+                        .map(change -> Integer.valueOf(change.split(" ", 2)[0]))
+                        .toList());
+    }
+
+    private static List<String> changesIn(String listing) {
+        return Pattern.compile("\\d+  [a-z]{8}")
+                .matcher(listing)
+                .results()
+                .map(MatchResult::group)
+                .toList();
+    }
+
     private void assertHistory() {
         String listed = run("history", "-n", "99");
-        assertEquals(
-                CHANGES,
-                Pattern.compile("\\d+  [a-z]{8}")
-                        .matcher(listed)
-                        .results()
-                        .map(MatchResult::group)
-                        .toList(),
-                listed);
+        assertEquals(CHANGES, changesIn(listed), listed);
         assertTrue(listed.contains("content removed by root on node1"), listed);
         assertEquals("name: db\nmemory: 4096\n", run("show", "103", "--at=hlxhqrwv"));
     }
