@@ -119,7 +119,7 @@ class ActionFeedTest {
 
         assertEquals(
                 List.of(
-                        "tasks and logins of entries 1 to 1 were not reported: the journal no longer has them"),
+                        "logins of entries 1 to 1 were not reported: the journal no longer has them"),
                 texts());
         assertEquals(List.of("task qmstop 100 by bob@pve on node1: started"), texts());
     }
