@@ -237,7 +237,12 @@ public final class ChronicleJournal implements Journal {
     /** The entries that exist at present. Reading those that are dropped meanwhile fails. */
     public EntrySource snapshot(long lastIndex) {
         return new ReadOnlyJournal.Snapshot(
-                segments.segments(), Math.min(lastIndex, this.lastIndex));
+                segments.segments(), Math.min(lastIndex, this.lastIndex), segments.onDamage());
+    }
+
+    /** Calls {@code listener} whenever a later reader or a rewrite meets a damaged segment. */
+    public void onDamage(Runnable listener) {
+        segments.onDamage(listener);
     }
 
     // --- appending ------------------------------------------------------------------------------
@@ -522,6 +527,18 @@ public final class ChronicleJournal implements Journal {
             throws JournalException {
         writer.requireNoFailure();
         return segments.rewrite(sinceMillis, edit, pace);
+    }
+
+    /** Replaces the files of ended segments, as {@link JournalFiles#fill} does. */
+    @FunctionalInterface
+    public interface SegmentRepair {
+        /** Returns the dated names of the former files. */
+        List<Path> run() throws IOException;
+    }
+
+    /** Runs a repair, beside which no segment is compressed, rewritten or deleted. */
+    public List<Path> repairEnded(SegmentRepair repair) throws IOException {
+        return segments.repair(repair);
     }
 
     /** Index of the first entry that may have been appended at a time or later. */

@@ -278,7 +278,7 @@ public final class JournalFiles {
 
     /** The entries of the last {@link #check}, up to this one. Reading one in a gap fails. */
     public EntrySource entries(long lastIndex) {
-        return new ReadOnlyJournal.Snapshot(new SegmentTable(segments), lastIndex);
+        return new ReadOnlyJournal.Snapshot(new SegmentTable(segments), lastIndex, () -> {});
     }
 
     /**
@@ -385,6 +385,13 @@ public final class JournalFiles {
                 .mapToLong(segment -> segment.start().firstIndex())
                 .min()
                 .orElseThrow();
+    }
+
+    /** Whether a {@link #fill} would replace the newest segment, in which a writer may be. */
+    public boolean fillsNewest(List<Gap> filled, List<EntryRange> replaced) {
+        SegmentStart newest = segments.get(segments.size() - 1).start();
+        return filled.stream().anyMatch(gap -> gap.segment() >= newest.number())
+                || replaced.stream().anyMatch(range -> range.last() >= newest.firstIndex());
     }
 
     /**

@@ -32,6 +32,7 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
     private long seenIndex;
     private RecordPosition seenAt; // of entry seenIndex; null before the first
     private long committedIndex;
+    private Runnable onDamage = () -> {};
 
     private ReadOnlyJournal(Path directory, ReaderLock lock, SegmentTable segments) {
         this.directory = directory;
@@ -73,6 +74,12 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
     private static JournalException none(Path directory) {
         return new JournalException(
                 Reason.FOREIGN, "there is no journal in " + directory + "; check the path");
+    }
+
+    /** Calls {@code listener} whenever a later reader meets a damaged segment. */
+    public ReadOnlyJournal onDamage(Runnable listener) {
+        onDamage = listener;
+        return this;
     }
 
     public UUID id() {
@@ -167,10 +174,10 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
 
     public EntrySource snapshot(long lastIndex) throws JournalException {
         long last = Math.min(lastIndex(), lastIndex);
-        return new Snapshot(segments, last);
+        return new Snapshot(segments, last, onDamage);
     }
 
-    record Snapshot(SegmentTable segments, long lastIndex)
+    record Snapshot(SegmentTable segments, long lastIndex, Runnable onDamage)
             implements EntrySource, SegmentReader.Source {
         @Override
         public long firstIndex() {
@@ -210,7 +217,7 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
 
     @Override
     public Entry entry(long index, RecordPosition position) throws JournalException {
-        return new Snapshot(segments, Long.MAX_VALUE).entry(index, position);
+        return new Snapshot(segments, Long.MAX_VALUE, onDamage).entry(index, position);
     }
 
     @Override
@@ -247,6 +254,11 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
         @Override
         public long lastIndex() {
             return Long.MAX_VALUE;
+        }
+
+        @Override
+        public Runnable onDamage() {
+            return onDamage;
         }
 
         @Override

@@ -35,6 +35,9 @@ final class SegmentReader implements JournalReader {
 
         /** Ends the pin. The entry that was returned last is at this position. */
         default void release(SegmentReader reader, long lastIndex, RecordPosition position) {}
+
+        /** Runs before a reader fails on a damaged segment. */
+        Runnable onDamage();
     }
 
     private final Source source;
@@ -72,8 +75,7 @@ final class SegmentReader implements JournalReader {
                 }
             }
         } catch (MalformedException e) {
-            throw segment.damaged(
-                    "holds a record that cannot be read: " + e.getMessage(), nextIndex);
+            throw damaged("holds a record that cannot be read: " + e.getMessage());
         } catch (JournalException e) {
             throw e; // also before there is a segment
         } catch (IOException e) {
@@ -108,7 +110,7 @@ final class SegmentReader implements JournalReader {
         while (record != null && !RecordCodec.isNewer(record)) {
             long index = RecordCodec.index(record);
             if (index > nextIndex) {
-                throw segment.damaged("skips ahead to entry " + index, nextIndex);
+                throw damaged("skips ahead to entry " + index);
             }
             if (index == nextIndex && RecordCodec.isEntry(record)) {
                 return record;
@@ -150,11 +152,14 @@ final class SegmentReader implements JournalReader {
 
     private Entry atEnd() throws IOException {
         if (!mayEndHere() || scan.isBroken()) {
-            throw segment.exists()
-                    ? segment.damaged("is damaged or incomplete", nextIndex)
-                    : dropped(nextIndex);
+            throw segment.exists() ? damaged("is damaged or incomplete") : dropped(nextIndex);
         }
         return null;
+    }
+
+    private JournalException damaged(String how) {
+        source.onDamage().run();
+        return segment.damaged(how, nextIndex);
     }
 
     @Override

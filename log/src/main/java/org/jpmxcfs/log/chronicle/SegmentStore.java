@@ -47,6 +47,7 @@ final class SegmentStore implements SegmentReader.Source {
     // Sizes of compressed files, by the number of the segment. Each status adds them up.
     private final Map<Long, Long> compressedSizes = new ConcurrentHashMap<>();
     private volatile SegmentTable table;
+    private volatile Runnable onDamage = () -> {};
     private int unlistedCount; // files written since SegmentStarts; guarded by compressing
     private long compressedNumber; // up to this segment there is nothing left to compress
 
@@ -70,6 +71,15 @@ final class SegmentStore implements SegmentReader.Source {
     @Override
     public long lastIndex() {
         return lastIndex.getAsLong();
+    }
+
+    @Override
+    public Runnable onDamage() {
+        return onDamage;
+    }
+
+    void onDamage(Runnable listener) {
+        onDamage = listener;
     }
 
     /** A reader that starts near the end of an earlier one if possible. */
@@ -250,6 +260,7 @@ final class SegmentStore implements SegmentReader.Source {
             }
         }
         if (damage != null) {
+            onDamage.run();
             throw damage;
         }
         return true;
@@ -314,6 +325,23 @@ final class SegmentStore implements SegmentReader.Source {
     }
 
     // --- restoring ------------------------------------------------------------------------------
+
+    /** See {@link ChronicleJournal#repairEnded}. */
+    List<Path> repair(ChronicleJournal.SegmentRepair repair) throws IOException {
+        synchronized (compressing) {
+            synchronized (files) {
+                try {
+                    return repair.run();
+                } finally {
+                    compressedSizes.clear();
+                    compressedNumber = 0;
+                    synchronized (this) {
+                        ends.clear();
+                    }
+                }
+            }
+        }
+    }
 
     boolean isWhole() {
         return table.all().stream().allMatch(Segment::exists);

@@ -1,7 +1,10 @@
 package org.jpmxcfs.materializer.history;
 
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
@@ -33,6 +36,13 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
     /** Whether a transfer is that of a bridge. */
     static boolean isBegunBy(Transfer.Begun begun) {
         return begun.source() == Transfer.Source.DATABASE && begun.reason().startsWith(REASON);
+    }
+
+    /** The substitutes of sorted bridges, by index. */
+    public static LongFunction<Entry> substitutes(List<Bridge> bridges) {
+        NavigableMap<Long, Bridge> byLastIndex = new TreeMap<>();
+        bridges.forEach(bridge -> byLastIndex.put(bridge.lastIndex(), bridge));
+        return index -> byLastIndex.ceilingEntry(index).getValue().entry(index);
     }
 
     public EntryRange entries() {

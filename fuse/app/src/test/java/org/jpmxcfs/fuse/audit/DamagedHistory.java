@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -30,9 +31,14 @@ import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.StoredHistory;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.RottenDisk;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.archive.WholeTree;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /**
  * A stopped node with some days in its archive, of which copies get one damaged file each. Damage
@@ -41,9 +47,14 @@ import org.jpmxcfs.materializer.archive.WholeTree;
 final class DamagedHistory {
     private static final int DAYS = 6;
     private static final int STEPS_A_DAY = 8;
+
+    /** A change that began in a gap gets another ID, and ends so many entries later at most. */
+    private static final int STEP_ENTRIES_MAX = 8;
+
+    private static final Pattern LOST = Pattern.compile("entries (\\d+) to (\\d+)");
     private static final Pattern CHANGE = Pattern.compile("(?m)^ *(\\d+)  ([a-z]{8}) ");
 
-    /** The tree and the journal have their own test. */
+    /** The tree and the newest segment have their own test. */
     private static final Pattern OF_THE_TREE =
             Pattern.compile("config\\.db.*|base\\.db|journal/[^/]*\\.cq4.*|.*/\\.queue/.*|.*-shm");
 
@@ -109,6 +120,10 @@ final class DamagedHistory {
         FileTree.delete(copy);
         FileTree.copy(original.data().path(), copy);
         DataDirectory data = new DataDirectory(copy);
+        if (seed % 3 == 0) {
+            checkJournal(data, random, seed);
+            return;
+        }
         Path file = anyFileOf(data, random);
         String harm =
                 "seed %d, %s of %s".formatted(seed, damage(file, random), copy.relativize(file));
@@ -142,6 +157,45 @@ final class DamagedHistory {
             }
             node.carryOutRedactions();
             assertEquals(List.of(), holdersOf(password, data));
+        } catch (IOException | RuntimeException | AssertionError e) {
+            throw new AssertionError(harm + ": " + e, e);
+        }
+    }
+
+    /** A start does not read an old segment, so the running node must repair it. */
+    private void checkJournal(DataDirectory data, Random random, long seed) throws IOException {
+        if (random.nextBoolean()) {
+            FileTree.delete(data.archive().directory());
+        }
+        FileTree.delete(HistoryIndex.in(data.journal()));
+        NavigableMap<Long, String> missing = changesIn(data);
+        if (random.nextBoolean()) {
+            DerivedDatabase.delete(data.view());
+        }
+        SegmentStat segment;
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            segment = stored.journal().stat().segments().get(0);
+        }
+        String harm = "seed %d, %s of %s".formatted(seed, damage(segment.file(), random), segment);
+        try (BusyCluster node = new BusyCluster(data.path(), original)) {
+            node.open();
+            String password = node.usePassword();
+            node.editGuest();
+            node.node().journal.sync(node.node().lastIndex());
+            CommandRun.on(data, "history", "--steps"); // may meet the damage
+            try (Retention retention = node.node().retention()) {
+                retention.repairJournal();
+            }
+            changesIn(data).forEach(missing::remove);
+            Matcher named = LOST.matcher(LossNote.in(data).warning().orElse(""));
+            if (named.find()) {
+                long last = Long.parseLong(named.group(2));
+                assertTrue(last <= dayEnds.last(), named.group());
+                missing.subMap(Long.valueOf(named.group(1)), last + STEP_ENTRIES_MAX).clear();
+            }
+            assertEquals(Map.of(), missing);
+            run(data, "journal", "verify");
+            redact(node, password);
         } catch (IOException | RuntimeException | AssertionError e) {
             throw new AssertionError(harm + ": " + e, e);
         }

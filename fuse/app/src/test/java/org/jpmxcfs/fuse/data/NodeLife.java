@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
+import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -301,7 +302,7 @@ final class NodeLife {
                                 data,
                                 clock,
                                 () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
-                                this::releaseBefore)) {
+                                new JournalPeers(this::releaseBefore, index -> true))) {
             nowMillis.addAndGet(limits.steadyTime().toMillis());
             retention.drop();
         }

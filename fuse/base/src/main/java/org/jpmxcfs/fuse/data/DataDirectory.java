@@ -35,6 +35,22 @@ public record DataDirectory(Path path) {
         return new ArchiveFiles(journal());
     }
 
+    /**
+     * Exists from when a reader has met damage in the journal until the daemon has looked at it.
+     */
+    public Path damageMark() {
+        return journal().resolve(".damage-seen");
+    }
+
+    /** Asks the daemon to repair the journal. Any process may call it. */
+    public void markDamage() {
+        try {
+            Files.write(damageMark(), new byte[0]);
+        } catch (IOException readOnlyOrFull) {
+            // The reader's own error names the file and the remedy.
+        }
+    }
+
     /** Names the journal if it has an archive, so that the loss of that directory is noticed. */
     public Path archiveMark() {
         return path.resolve(".archived");
@@ -127,7 +143,7 @@ public record DataDirectory(Path path) {
     }
 
     /** A database that is about to replace {@link #database}. */
-    Path rebuilt() {
+    public Path rebuilt() {
         return path.resolve("config.db.rebuilt");
     }
 

@@ -5,9 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.JournalFiles;
 import org.jpmxcfs.log.chronicle.JournalInventory;
@@ -114,17 +112,16 @@ final class JournalRepair {
 
     private void fill(List<Gap> gaps, List<Bridge> bridges, Optional<MarkFile> marks)
             throws IOException {
-        NavigableMap<Long, Bridge> byLastIndex = new TreeMap<>();
-        bridges.forEach(bridge -> byLastIndex.put(bridge.lastIndex(), bridge));
         if (!bridges.isEmpty() && marks.isPresent()) {
-            marks.get().giveUpTo(byLastIndex.lastKey()); // no other member may get a substitute
+            // No other member may get a substitute.
+            marks.get().giveUpTo(bridges.get(bridges.size() - 1).lastIndex());
         }
         index.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
         kept.addAll(
                 files.fill(
                         gaps,
                         bridges.stream().map(Bridge::entries).toList(),
-                        at -> byLastIndex.ceilingEntry(at).getValue().entry(at),
+                        Bridge.substitutes(bridges),
                         now));
     }
 }

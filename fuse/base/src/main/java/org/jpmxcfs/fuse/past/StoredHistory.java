@@ -50,7 +50,8 @@ public final class StoredHistory implements AutoCloseable {
 
     /** Opens the journal. It keeps its entries from then on, and its base can only become newer. */
     public static StoredHistory open(DataDirectory data) throws JournalException {
-        return new StoredHistory(data, ReadOnlyJournal.open(data.journal()));
+        return new StoredHistory(
+                data, ReadOnlyJournal.open(data.journal()).onDamage(data::markDamage));
     }
 
     /** Lets the index shorten the search for the journal's end, for a reader without a bookmark. */

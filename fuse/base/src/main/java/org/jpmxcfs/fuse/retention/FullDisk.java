@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
@@ -51,7 +50,7 @@ final class FullDisk {
     private final BaseKeeper base;
     private final HistoryIndexer indexing;
     private final HistoryLosses losses;
-    private final LongUnaryOperator neededFrom;
+    private final JournalPeers peers;
     private final boolean isCopyOnWrite;
     private final UnreturnedSpace unreturned = new UnreturnedSpace();
     private final RecentGrowth growth;
@@ -76,7 +75,7 @@ final class FullDisk {
             BaseKeeper base,
             HistoryIndexer indexing,
             HistoryLosses losses,
-            LongUnaryOperator neededFrom,
+            JournalPeers peers,
             LongSupplier nanoTime) {
         this.data = data;
         this.journal = journal;
@@ -84,7 +83,7 @@ final class FullDisk {
         this.base = base;
         this.indexing = indexing;
         this.losses = losses;
-        this.neededFrom = neededFrom;
+        this.peers = peers;
         this.isCopyOnWrite = DiskSpace.isCopyOnWrite(data.journal());
         this.growth = new RecentGrowth(nanoTime);
     }
@@ -156,7 +155,7 @@ final class FullDisk {
         long released =
                 Polling.until(
                         RELEASED_WITHIN,
-                        () -> neededFrom.applyAsLong(wanted),
+                        () -> peers.keptFrom().applyAsLong(wanted),
                         index -> index >= wanted);
         journal.discardBefore(released);
         indexing.drop(first - 1);

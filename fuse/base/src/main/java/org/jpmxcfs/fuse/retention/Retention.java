@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * before the size limit deletes entries, and deletes its oldest segments by the same limits.
  *
  * <p>{@link RetentionPlan} says what to delete, {@link BaseKeeper} advances the base first, and
- * {@link FullDisk} takes over when there is no space.
+ * {@link FullDisk} takes over when there is no space. {@link LiveRepair} bridges damage.
  */
 public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -46,12 +45,12 @@ public final class Retention implements AutoCloseable {
     private final DataDirectory data;
     private final InstantSource clock;
     private final SteadyClock steadyClock;
-    private final LongUnaryOperator
-            neededFrom; // by other nodes of a cluster, at an index or before
+    private final JournalPeers peers;
     private final HistoryIndexer indexing;
     private final BaseKeeper base;
     private final HistoryLosses losses;
     private final FullDisk fullDisk;
+    private final LiveRepair repair;
     private final BackgroundTask task =
             new BackgroundTask(
                     "retention", RECHECK_NANOS, this::maintain, (reason, cause) -> warn(reason));
@@ -78,7 +77,7 @@ public final class Retention implements AutoCloseable {
             DataDirectory data,
             InstantSource clock,
             LongSupplier nanoTime,
-            LongUnaryOperator neededFrom) {
+            JournalPeers peers) {
         this.history = history;
         this.journal = journal;
         this.materializer = materializer;
@@ -87,12 +86,13 @@ public final class Retention implements AutoCloseable {
         this.data = data;
         this.clock = clock;
         this.steadyClock = new SteadyClock(clock, nanoTime);
-        this.neededFrom = neededFrom;
+        this.peers = peers;
         this.indexing = new HistoryIndexer(data.journal(), data.base());
         this.base = new BaseKeeper(data, journal, materializer);
         this.losses = new HistoryLosses(data, archive, journal, clock);
         this.fullDisk =
-                new FullDisk(data, journal, archive, base, indexing, losses, neededFrom, nanoTime);
+                new FullDisk(data, journal, archive, base, indexing, losses, peers, nanoTime);
+        this.repair = new LiveRepair(data, journal, materializer, indexing, peers, clock, nanoTime);
     }
 
     /**
@@ -128,6 +128,7 @@ public final class Retention implements AutoCloseable {
                     begunSegments.incrementAndGet();
                     task.wake();
                 });
+        journal.onDamage(data::markDamage);
         guardSpace();
         task.wake();
         return this;
@@ -231,7 +232,7 @@ public final class Retention implements AutoCloseable {
         if (drop > plan.firstWantedWithSpace() && disk.freeBytes() < disk.reserveBytes()) {
             losses.noteInJournal(drop, disk.freeBytes());
         }
-        journal.dropBefore(neededFrom.applyAsLong(drop));
+        journal.dropBefore(peers.keptFrom().applyAsLong(drop));
         indexing.drop(reached);
         // In a cluster, another thread drops them later, once no other node needs them.
         if (journal.firstIndex() <= before) {
@@ -329,6 +330,7 @@ public final class Retention implements AutoCloseable {
 
     /** Does the most urgent work, and returns how long to rest. */
     private long maintain() {
+        repairJournal(); // first, since a base cannot be advanced across damage
         boolean isMore = fullDisk.serve(this::tryToDrop);
         long startNanos = System.nanoTime();
         if (advanceIndex()) {
@@ -341,7 +343,15 @@ public final class Retention implements AutoCloseable {
         protectArchive();
         long restNanos = isQuiet ? RECHECK_NANOS : QUIET_NANOS;
         isQuiet = !hasSegmentBegun();
-        return isDropPending ? SOON_NANOS : restNanos;
+        return isDropPending || repair.isRequested() ? SOON_NANOS : restNanos;
+    }
+
+    /** Repairs the journal if a reader has met damage. */
+    public void repairJournal() {
+        replayPartNanos = System.nanoTime();
+        if (repair.isRequested() && !fullDisk.isSpaceAwaited() && hasDerivedSpace()) {
+            repair.runIfDue(this::shouldStopReplay);
+        }
     }
 
     private boolean tryToDrop() {
@@ -455,6 +465,9 @@ public final class Retention implements AutoCloseable {
 
     /** Which process keeps old entries, and what to do about it; empty for none. Any thread. */
     public String trouble() {
+        if (repair.isRequested()) {
+            task.wake(); // each command asks for the status, and may fail until the repair
+        }
         // The process may have ended since the last attempt.
         return isBlocked ? readerProcess().map(Retention::remedy).orElse("") : "";
     }

@@ -21,6 +21,8 @@ import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.retention.JournalPeers;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
@@ -172,6 +174,19 @@ public final class StoredNode implements AutoCloseable {
         if (!outcome.isDone()) {
             throw new AssertionError(mutation + " was refused: " + outcome);
         }
+    }
+
+    /** Its retention, whose thread is not started. */
+    public Retention retention() {
+        return new Retention(
+                SETTINGS.history(),
+                journal,
+                materializer,
+                archive,
+                data(),
+                InstantSource.system(),
+                System::nanoTime,
+                JournalPeers.NONE);
     }
 
     /** Archives all entries. */

@@ -179,6 +179,6 @@ class ArchiveRetentionTest {
                 node.data(),
                 () -> Instant.now().plusMillis(passedMillis.get()),
                 () -> System.nanoTime() + Duration.ofMillis(passedMillis.get()).toNanos(),
-                index -> index);
+                JournalPeers.NONE);
     }
 }

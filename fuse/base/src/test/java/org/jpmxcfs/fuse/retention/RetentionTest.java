@@ -733,6 +733,6 @@ class RetentionTest {
                 new DataDirectory(directory),
                 () -> Instant.ofEpochMilli(wallMillis.get()),
                 nanoTime::get,
-                neededFrom);
+                new JournalPeers(neededFrom, index -> true));
     }
 }

@@ -229,6 +229,6 @@ class ScarceSpaceTest {
                 node.data(),
                 InstantSource.system(),
                 nanoTime::get,
-                index -> index);
+                JournalPeers.NONE);
     }
 }

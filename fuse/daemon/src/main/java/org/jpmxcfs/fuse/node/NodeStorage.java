@@ -36,6 +36,7 @@ import org.jpmxcfs.fuse.past.ChangeBounds;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.retention.HistoryReach;
+import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -279,6 +280,10 @@ final class NodeStorage extends NodePart {
         watch =
                 new DataDirectoryWatch(
                         config.data(), lock, journal, materializer, Clock.systemUTC(), owner);
+        JournalPeers peers =
+                new JournalPeers(
+                        index -> engine.ordering().keptFrom(index),
+                        index -> engine.ordering().withholdUpTo(index));
         retention =
                 new Retention(
                                 config.storage().history().on(config.data()),
@@ -288,7 +293,7 @@ final class NodeStorage extends NodePart {
                                 config.data(),
                                 Clock.systemUTC(),
                                 System::nanoTime,
-                                index -> engine.ordering().keptFrom(index))
+                                peers)
                         .announce(notices);
     }
 

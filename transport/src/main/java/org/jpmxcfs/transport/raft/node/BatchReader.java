@@ -82,6 +82,11 @@ final class BatchReader {
         positions.clear();
     }
 
+    /** No member is sent these entries any more. */
+    void forgetDamageUpTo(long index) {
+        damage = damage.filter(found -> found.index() > index);
+    }
+
     private void report(long index, IOException cause) {
         String text =
                 "a member that is behind gets a snapshot instead of damaged entries: "

@@ -345,6 +345,11 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         loop.allowDropUpTo(index);
     }
 
+    /** As {@link #allowDropUpTo}, but only the mark moves, and the journal keeps the entries. */
+    public void withholdUpTo(long index) {
+        loop.withholdUpTo(index);
+    }
+
     /**
      * Hands leadership over, if this node leads and another can; before an orderly stop. Returns
      * within 2 s.

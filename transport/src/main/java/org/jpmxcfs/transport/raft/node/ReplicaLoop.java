@@ -120,7 +120,14 @@ final class ReplicaLoop {
 
     private ReplicaStorage newStorage() {
         return new ReplicaStorage(
-                config, journal, state, marks, rollback, this::execute, this::releaseEntries);
+                config,
+                journal,
+                state,
+                marks,
+                rollback,
+                this::execute,
+                this::releaseEntries,
+                () -> droppableIndex);
     }
 
     // --- any thread -----------------------------------------------------------------------------
@@ -183,6 +190,10 @@ final class ReplicaLoop {
 
     void allowDropUpTo(long index) {
         droppableIndex = index;
+        withholdUpTo(index);
+    }
+
+    void withholdUpTo(long index) {
         execute(() -> step(new Input.DropAllowed(index)));
     }
 

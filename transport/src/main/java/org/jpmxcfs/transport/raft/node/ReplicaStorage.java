@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
@@ -49,6 +50,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     private final boolean isDurableAtOnce;
     private final Executor loop;
     private final Supplier<Optional<SnapshotMetadata>> release;
+    private final LongSupplier droppableIndex;
     private final ExecutorService syncThread = thread("cluster-sync");
     private final ExecutorService worker = thread("cluster-worker");
     private long outlinedIndex; // of the newest outline that was saved
@@ -62,6 +64,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
      * @param loop runs tasks on the loop thread, and ignores them once that has ended
      * @param release makes the replica give up the entries that may be dropped, and returns its
      *     mark
+     * @param droppableIndex the last entry that the journal may delete
      */
     ReplicaStorage(
             ClusterConfig config,
@@ -70,7 +73,8 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
             MarkFile marks,
             RollbackDetector rollback,
             Executor loop,
-            Supplier<Optional<SnapshotMetadata>> release) {
+            Supplier<Optional<SnapshotMetadata>> release,
+            LongSupplier droppableIndex) {
         this.journal = journal;
         this.state = state;
         this.marks = marks;
@@ -80,6 +84,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         this.isDurableAtOnce = config.durability() == Durability.BATCH;
         this.loop = loop;
         this.release = release;
+        this.droppableIndex = droppableIndex;
     }
 
     /** A thread that ignores tasks once it was stopped. */
@@ -394,6 +399,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     @Override
     public void dropUpTo(SnapshotMetadata mark) {
+        batches.forgetDamageUpTo(mark.index());
         worker.execute(
                 () -> {
                     try {
@@ -410,7 +416,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     private void drop(SnapshotMetadata mark) throws IOException {
         marks.moveTo(mark);
-        journal.dropBefore(mark.index() + 1);
+        journal.dropBefore(Math.min(mark.index(), droppableIndex.getAsLong()) + 1);
     }
 
     /** Waits for work under way, for a bounded time, and deletes the snapshots. Any thread. */

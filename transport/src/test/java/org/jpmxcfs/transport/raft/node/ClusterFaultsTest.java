@@ -231,6 +231,22 @@ class ClusterFaultsTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void shouldKeepEntriesThatItWithholdsFromOthers() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 2)) {
+            TestNode node = cluster.follower();
+            long firstIndex = node.journal().firstIndex();
+            long index = storeOneChange(node);
+
+            node.sequencer().withholdUpTo(index);
+
+            await("the mark has moved", () -> markIndex(node) == index);
+            assertTrue(node.submit("b").isDone());
+            assertEquals(firstIndex, node.journal().firstIndex());
+        }
+    }
+
     private static long storeOneChange(TestNode node) throws Exception {
         assertTrue(node.submit("a").isDone());
         node.state().flush();

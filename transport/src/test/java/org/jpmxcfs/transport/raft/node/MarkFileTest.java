@@ -120,7 +120,8 @@ class MarkFileTest {
                         marks,
                         TestNode.rollbackDetector(directory, journal),
                         Runnable::run,
-                        Optional::empty)
+                        Optional::empty,
+                        () -> 0)
                 .recover();
     }
 

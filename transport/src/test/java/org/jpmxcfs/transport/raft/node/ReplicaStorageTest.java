@@ -23,7 +23,14 @@ class ReplicaStorageTest {
         ClusterConfig config = ClusterConfig.of(1, home, Durability.BATCH);
         ReplicaStorage storage =
                 new ReplicaStorage(
-                        config, journal, null, null, rollback, Runnable::run, Optional::empty);
+                        config,
+                        journal,
+                        null,
+                        null,
+                        rollback,
+                        Runnable::run,
+                        Optional::empty,
+                        () -> 0);
         storage.append(new Entry(1, 1, 1, 1, 0, TestCluster.create("a")));
         assertEquals(0, journal.syncCount());
         // when

@@ -52,6 +52,14 @@ public interface Ordering extends AutoCloseable {
         return index;
     }
 
+    /**
+     * Stops sending other nodes the entries up to an index, which the stored database holds.
+     * Returns whether that is in force; it may take a further call.
+     */
+    default boolean withholdUpTo(long index) {
+        return true;
+    }
+
     /** The random seed of a new {@code cluster-id}; empty unless this node may write one now. */
     default Optional<String> clusterIdSeed() {
         return Optional.empty();

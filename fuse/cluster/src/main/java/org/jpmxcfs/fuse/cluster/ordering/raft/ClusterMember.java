@@ -292,6 +292,12 @@ public final class ClusterMember extends ClusterOrdering {
         return Math.min(index, stored.marks().mark().index() + 1);
     }
 
+    @Override
+    public boolean withholdUpTo(long index) {
+        sequencer.withholdUpTo(index);
+        return stored.marks().mark().index() >= index;
+    }
+
     /** The journal begins after the segments that are lost. */
     @Override
     public void stateRestored() {
