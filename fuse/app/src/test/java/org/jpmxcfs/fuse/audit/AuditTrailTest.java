@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DatabaseImport;
+import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
@@ -181,14 +182,30 @@ class AuditTrailTest {
         try (StoredNode node = StoredNode.open(dataDir);
                 AuditTrail trail = trail(node, new StatusEntries("a", () -> 0))) {
             // given
-            Files.createDirectories(chain.getParent());
-            Files.writeString(chain, "x");
+            Files.createDirectories(chain);
             // when, then
             trail.run();
-            assertTrue(trail.trouble().contains("is no hash chain"), trail.trouble());
+            assertTrue(trail.trouble().contains("directory"), trail.trouble());
             Files.delete(chain);
             trail.run();
             assertEquals("", trail.trouble());
+        }
+    }
+
+    @Test
+    void shouldBeginANewChainAndNameTheDamagedOne() throws Exception {
+        Path chain = dataDir.resolve("journal/.audit/chain");
+        try (StoredNode node = StoredNode.open(dataDir);
+                AuditTrail trail = trail(node, new StatusEntries("a", () -> 0))) {
+            // given
+            Files.createDirectories(chain.getParent());
+            Files.writeString(chain, "x");
+            // when
+            trail.run();
+            // then
+            assertEquals("", trail.trouble());
+            String warning = LossNote.in(node.data()).warning().orElseThrow();
+            assertTrue(warning.startsWith(chain + " was damaged"), warning);
         }
     }
 
