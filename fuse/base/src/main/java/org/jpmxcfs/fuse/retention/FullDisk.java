@@ -159,7 +159,13 @@ final class FullDisk {
                         index -> index >= wanted);
         journal.discardBefore(released);
         indexing.drop(first - 1);
-        return journal.stat().diskBytes() < stat.diskBytes() ? Result.FREED : Result.PENDING;
+        if (journal.stat().diskBytes() < stat.diskBytes()) {
+            return Result.FREED;
+        }
+        if (first < stat.segments().get(1).firstIndex()) {
+            giveUpOldestArchived(disk); // no segment can go until the database has space
+        }
+        return Result.PENDING;
     }
 
     /**
