@@ -18,7 +18,6 @@ import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
-import org.jpmxcfs.log.model.Names;
 
 /**
  * A {@link UserFile}: each user, token, group, pool and role is an object. A line {@code acl} holds
@@ -68,7 +67,7 @@ final class AccessForm implements FileForm {
                 Optional<Field> line = UserFile.newLineIn(text);
                 if (line.isPresent()) {
                     newLines.computeIfAbsent(line.get().name(), type -> new StringJoiner("\n"))
-                            .add(Names.toText(line.get().value()));
+                            .add(StoredItems.decode(line.get().value()));
                 } else if (!text.isBlank()) {
                     parsed.otherLines.add(text);
                 }
@@ -87,20 +86,21 @@ final class AccessForm implements FileForm {
     }
 
     /**
-     * A line {@code acl}, which grants each of its roles to each of its users.
+     * A line {@code acl}, which grants each of its roles to each of its users. Its parts have the
+     * bytes of the file.
      *
      * @param terms whether it propagates, and after a colon its extra fields if it has any
      */
     private record Grants(String terms, String path, List<String> users, List<String> roles) {
         static Grants of(Entry acl) {
             boolean isPropagated = !Set.of("", "0").contains(acl.value("propagate"));
-            String extra = Names.toText(acl.value(UserFile.EXTRA_FIELDS));
+            String extra = acl.value(UserFile.EXTRA_FIELDS);
             return new Grants(
                     (isPropagated ? ConfigObject.PROPAGATED : NOT_PROPAGATED)
                             + (extra.isEmpty() ? "" : ":" + extra),
                     normalized(acl.value("path")),
-                    acl.items("users").stream().map(Names::toText).toList(),
-                    acl.items("roles").stream().map(Names::toText).toList());
+                    acl.items("users"),
+                    acl.items("roles"));
         }
 
         /** The path with one slash before each of its parts, as Proxmox writes it. */
@@ -116,10 +116,15 @@ final class AccessForm implements FileForm {
 
         List<ConfigObject> permissions() {
             Map<String, String> settings = new LinkedHashMap<>();
-            roles.forEach(role -> settings.put(role, terms));
+            roles.forEach(
+                    role -> settings.put(StoredItems.decode(role), StoredItems.decode(terms)));
             return users.stream()
                     .filter(user -> !roles.isEmpty())
-                    .map(user -> new ObjectKey(ObjectKind.PERMISSION, path + " " + user))
+                    .map(
+                            user ->
+                                    new ObjectKey(
+                                            ObjectKind.PERMISSION,
+                                            path + " " + StoredItems.decode(user)))
                     .map(key -> ObjectFile.normalized(key, settings))
                     .toList();
         }
@@ -128,14 +133,22 @@ final class AccessForm implements FileForm {
         List<String> without(String user, String role) {
             return Stream.of(
                             new Grants(terms, path, except(users, user), roles),
-                            new Grants(terms, path, List.of(user), except(roles, role)))
+                            new Grants(terms, path, only(users, user), except(roles, role)))
                     .filter(rest -> rest.count() > 0)
                     .map(Grants::line)
                     .toList();
         }
 
-        private static List<String> except(List<String> items, String item) {
-            return items.stream().filter(other -> !other.equals(item)).toList();
+        private static List<String> except(List<String> items, String text) {
+            return items.stream().filter(other -> !StoredItems.decode(other).equals(text)).toList();
+        }
+
+        private static List<String> only(List<String> items, String text) {
+            return items.stream().filter(item -> StoredItems.decode(item).equals(text)).toList();
+        }
+
+        boolean grants(String user, String role) {
+            return !only(users, user).isEmpty() && !only(roles, role).isEmpty();
         }
 
         String line() {
@@ -144,7 +157,7 @@ final class AccessForm implements FileForm {
             String line =
                     EntryType.ACL.line(
                             flag, path, String.join(",", users), String.join(",", roles));
-            return Names.ofText(parts.length == 1 ? line : line + parts[1] + ":");
+            return parts.length == 1 ? line : line + parts[1] + ":";
         }
     }
 
@@ -153,7 +166,7 @@ final class AccessForm implements FileForm {
     }
 
     private static ObjectKey keyOf(Entry entry) {
-        return new ObjectKey(KINDS.get(entry.type()), Names.toText(entry.id()));
+        return new ObjectKey(KINDS.get(entry.type()), StoredItems.decode(entry.id()));
     }
 
     private static EntryType typeOf(ObjectKey key) {
@@ -172,7 +185,7 @@ final class AccessForm implements FileForm {
                         field.name(),
                         isEscaped(entry.type(), field.name())
                                 ? Escapes.decode(value)
-                                : Names.toText(value));
+                                : StoredItems.decode(value));
             }
         }
         return settings;
@@ -185,13 +198,14 @@ final class AccessForm implements FileForm {
             ObjectKey key,
             String setting,
             Optional<String> value) {
+        StoredItems items = new StoredItems(lines, model);
         if (key.equals(NEW_LINES)) {
-            setNewLines(lines, setting, value);
+            setNewLines(lines, setting, value, items);
             return;
         }
         EntryType type = typeOf(key);
         if (type == EntryType.ACL) {
-            setRole(lines, key, setting, value);
+            setRole(lines, key, setting, value, items);
             return;
         }
         if (type.fieldNames().indexOf(setting) < 1) {
@@ -199,25 +213,30 @@ final class AccessForm implements FileForm {
         }
         int place = placeOf(lines, key);
         String text = value.orElse("");
-        String written = isEscaped(type, setting) ? Escapes.encode(text) : Names.ofText(text);
+        String written = isEscaped(type, setting) ? Escapes.encode(text) : items.encode(text);
         lines.set(place, UserFile.entryIn(lines.get(place)).orElseThrow().with(setting, written));
     }
 
     /**
      * They stand below the definitions that they may name, and above the grants that may name them.
      */
-    private static void setNewLines(List<String> lines, String type, Optional<String> value) {
+    private static void setNewLines(
+            List<String> lines, String type, Optional<String> value, StoredItems items) {
         lines.removeIf(
                 line -> UserFile.newLineIn(line).filter(it -> it.name().equals(type)).isPresent());
         lines.addAll(
                 endOf(EntryType.ROLE, lines),
                 ValueForm.LINES.itemsOf(value).stream()
-                        .map(rest -> Names.ofText(type + ":" + rest))
+                        .map(rest -> items.encode(type + ":" + rest))
                         .toList());
     }
 
     private static void setRole(
-            List<String> lines, ObjectKey key, String role, Optional<String> value) {
+            List<String> lines,
+            ObjectKey key,
+            String role,
+            Optional<String> value,
+            StoredItems items) {
         int blank = key.name().indexOf(' ');
         String path = key.name().substring(0, Math.max(blank, 0));
         String user = key.name().substring(blank + 1);
@@ -226,8 +245,7 @@ final class AccessForm implements FileForm {
                     UserFile.entryIn(lines.get(i))
                             .filter(entry -> entry.type() == EntryType.ACL)
                             .map(Grants::of)
-                            .filter(it -> it.path.equals(path) && it.users.contains(user))
-                            .filter(it -> it.roles.contains(role));
+                            .filter(it -> it.path.equals(path) && it.grants(user, role));
             if (granting.isPresent()) {
                 lines.remove(i);
                 lines.addAll(i, granting.get().without(user, role));
@@ -236,14 +254,20 @@ final class AccessForm implements FileForm {
         if (value.isPresent()) {
             lines.add(
                     endOf(EntryType.ACL, lines),
-                    new Grants(value.get(), path, List.of(user), List.of(role)).line());
+                    new Grants(
+                                    items.encode(value.get()),
+                                    path,
+                                    List.of(items.encode(user)),
+                                    List.of(items.encode(role)))
+                            .line());
         }
     }
 
     @Override
-    public void add(List<String> lines, ConfigObject object) {
+    public void add(List<String> lines, List<String> model, ConfigObject object) {
         EntryType type = typeOf(object.key());
-        lines.add(endOf(type, lines), type.line(Names.ofText(object.key().name())));
+        String id = new StoredItems(lines, model).encode(object.key().name());
+        lines.add(endOf(type, lines), type.line(id));
     }
 
     /** Proxmox ignores a line that names a user, group or role which is defined below it. */

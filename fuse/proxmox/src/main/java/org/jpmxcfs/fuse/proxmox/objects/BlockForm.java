@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
+import org.jpmxcfs.log.model.Names;
 
 /** A file in which each object is a block: a header, and below it lines with settings. */
 abstract class BlockForm implements FileForm {
@@ -97,7 +99,7 @@ abstract class BlockForm implements FileForm {
             String setting,
             Optional<String> value) {
         if (blocks(lines, key).isEmpty()) {
-            add(lines, new ConfigObject(key, Map.of()));
+            add(lines, model, new ConfigObject(key, Map.of()));
         }
         List<Block> blocks = blocks(lines, key);
         if (blocks.isEmpty()) {
@@ -107,7 +109,8 @@ abstract class BlockForm implements FileForm {
         if (isInHeader(key, setting)) {
             Map<String, String> inHeader =
                     value.map(text -> Map.of(setting, text)).orElse(Map.of());
-            lines.set(last.start(), writeHeader(new ConfigObject(key, inHeader)));
+            String header = writeHeader(new ConfigObject(key, inHeader));
+            lines.set(last.start(), encodedLike(header, List.of(lines.get(last.start()))));
             return;
         }
         List<Integer> present = placesOf(lines, key, setting);
@@ -118,11 +121,17 @@ abstract class BlockForm implements FileForm {
         if (ValueForm.of(key.kind(), setting) == ValueForm.LINE_SET) {
             parts = inPresentOrder(parts, kept.keySet());
         }
+        List<String> earlier =
+                Stream.concat(kept.values().stream(), spellings.values().stream()).toList();
         List<String> written = new ArrayList<>();
         for (String part : parts) {
             written.add(
                     spellings.computeIfAbsent(
-                            part, next -> writeSetting(key, new Setting(setting, next))));
+                            part,
+                            next ->
+                                    encodedLike(
+                                            writeSetting(key, new Setting(setting, next)),
+                                            earlier)));
         }
         if (present.isEmpty()) {
             lines.addAll(placeOf(lines, last, setting), written);
@@ -132,6 +141,21 @@ abstract class BlockForm implements FileForm {
         if (value.isEmpty() && key.isImplicit()) {
             removeIfBare(lines, key);
         }
+    }
+
+    /**
+     * A new line in UTF-8, or in Latin-1 if the first of its earlier forms with such characters was
+     * read so. Its other items then keep their bytes.
+     */
+    private static String encodedLike(String line, List<String> earlier) {
+        String text = Names.toText(line);
+        boolean isLatin1 =
+                earlier.stream()
+                        .filter(StoredItems::hasOtherThanAscii)
+                        .findFirst()
+                        .filter(bytes -> Names.toText(bytes).equals(bytes))
+                        .isPresent();
+        return isLatin1 && text.chars().allMatch(character -> character <= 0xff) ? text : line;
     }
 
     private List<Integer> placesOf(List<String> lines, ObjectKey key, String setting) {
@@ -202,7 +226,7 @@ abstract class BlockForm implements FileForm {
     }
 
     @Override
-    public void add(List<String> lines, ConfigObject object) {
+    public void add(List<String> lines, List<String> model, ConfigObject object) {
         if (headless().equals(Optional.of(object.key()))) {
             return;
         }
@@ -210,7 +234,11 @@ abstract class BlockForm implements FileForm {
         if (place < lines.size()) {
             lines.add(place, "");
         }
-        lines.add(place, writeHeader(object));
+        List<String> earlier =
+                blocks(model, object.key()).stream()
+                        .map(block -> model.get(block.start()))
+                        .toList();
+        lines.add(place, encodedLike(writeHeader(object), earlier));
         if (place > 0 && !lines.get(place - 1).isBlank()) {
             lines.add(place, "");
         }

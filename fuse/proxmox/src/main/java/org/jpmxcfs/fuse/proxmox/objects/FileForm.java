@@ -68,7 +68,7 @@ interface FileForm {
             Optional<String> value);
 
     /** Adds an object that is neither there nor implicit, without its ordinary settings. */
-    void add(List<String> lines, ConfigObject object);
+    void add(List<String> lines, List<String> model, ConfigObject object);
 
     /** Removes an object that is there and is not implicit. */
     void remove(List<String> lines, ObjectKey key);

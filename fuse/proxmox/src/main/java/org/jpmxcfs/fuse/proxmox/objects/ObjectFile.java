@@ -191,7 +191,7 @@ public final class ObjectFile {
                 expected,
                 lines -> {
                     if (!objects.containsKey(key) && !key.isImplicit()) {
-                        form.add(lines, object);
+                        form.add(lines, model, object);
                     }
                     for (ObjectChange change : ObjectChange.between(objects, expected)) {
                         for (SettingChange setting : change.settings()) {

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.objects;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.jpmxcfs.fuse.proxmox.objects.SampleFiles.CONTAINER;
 import static org.jpmxcfs.fuse.proxmox.objects.SampleFiles.TEXTS;
 import static org.jpmxcfs.fuse.proxmox.objects.SampleFiles.VM;
@@ -10,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -38,6 +43,60 @@ class ObjectFileTest {
 
     static Set<String> paths() {
         return TEXTS.keySet();
+    }
+
+    /** Each word of the sample in turn gets an umlaut, and random edits must not recode it. */
+    @ParameterizedTest
+    @MethodSource("paths")
+    void shouldKeepTheBytesOfOtherItemsWhenItRewritesALine(String path) {
+        Random random = TestSeed.random();
+        int checkedCount = 0;
+        for (String word : wordsOf(TEXTS.get(path))) {
+            for (Charset charset : List.of(ISO_8859_1, UTF_8)) {
+                byte[] content = TEXTS.get(path).replace(word, word + "\u00e5").getBytes(charset);
+                ObjectFile sample = ObjectFile.read(path, Optional.of(content)).orElseThrow();
+                Charset other = charset.equals(UTF_8) ? ISO_8859_1 : UTF_8;
+                String recoded = Names.ofBytes((word + "\u00e5").getBytes(other));
+                ObjectFile file = sample.spelledLike(sample);
+                for (int i = 0; i < 8; i++) {
+                    file = editIfPossible(file, sample, random);
+                    String bytes = Names.ofBytes(file.content().orElseThrow());
+                    assertFalse(bytes.contains(recoded), () -> charset + " became:\n" + bytes);
+                    checkedCount += file.objects().equals(sample.objects()) ? 0 : 1;
+                }
+            }
+        }
+        assertTrue(checkedCount > 0);
+    }
+
+    private static List<String> wordsOf(String text) {
+        return Pattern.compile("[a-z]{3,}")
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .toList();
+    }
+
+    /** Leaves out new objects and sections, which have no bytes to keep. */
+    private static ObjectFile editIfPossible(ObjectFile file, ObjectFile sample, Random random) {
+        try {
+            ObjectFile next = SampleFiles.edit(file, sample, random);
+            return sample.objects().keySet().containsAll(next.objects().keySet()) ? next : file;
+        } catch (IllegalArgumentException refused) {
+            return file;
+        }
+    }
+
+    @Test
+    void shouldKeepUsersWhoseNamesDifferInTheirEncoding() {
+        String line = "acl:1:/:dora@pve,j\u00f6rg@pve,m\u00c3\u00bcller@pve:PVEAuditor:\n";
+        ObjectFile file =
+                ObjectFile.read("user.cfg", Optional.of(Names.toBytes(line))).orElseThrow();
+
+        ObjectFile edited = file.without(new ObjectKey(ObjectKind.PERMISSION, "/ dora@pve"));
+
+        assertEquals(line.replace("dora@pve,", ""), Names.ofBytes(edited.content().orElseThrow()));
     }
 
     @Test
