@@ -10,9 +10,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.past.OpenPast;
@@ -37,11 +41,13 @@ import org.jpmxcfs.materializer.views.GuestPath;
  */
 final class NewFindings {
     private static final int NAMED_MAX = 5;
+    private static final Pattern NAME_SEPARATOR = Pattern.compile("[\\s,;:=/]+|(?<![^\\s,])@");
 
     private final OpenPast past;
     private final long index;
     private final SortedMap<String, byte[]> earlier = new TreeMap<>(); // read when first needed
     private Optional<List<String>> earlierFaults = Optional.empty();
+    private Set<ConfigFault> added = Set.of(); // by the last draft
 
     /** Counts only what was in order before the oldest of the changes that are undone. */
     NewFindings(OpenPast past, List<ChangeHead> undone) {
@@ -53,6 +59,7 @@ final class NewFindings {
     List<String> of(Draft draft) throws IOException {
         RestorationPlan plan = draft.plan();
         List<String> findings = new ArrayList<>();
+        added = Set.of();
         if (plan.actions().isEmpty()) {
             return findings;
         }
@@ -77,6 +84,39 @@ final class NewFindings {
         return findings;
     }
 
+    /**
+     * Whether a finding of the last draft is about nothing that some changes have touched. Their
+     * undo should not cause it, so nobody is advised to force that undo.
+     */
+    boolean hasUnrelated(List<Change> undone) {
+        List<ChangedFile> files = undone.stream().flatMap(it -> it.files().stream()).toList();
+        return added.stream()
+                .anyMatch(fault -> files.stream().noneMatch(file -> concerns(fault, file)));
+    }
+
+    /** A file that holds just one object, or none, may be the cause of any finding. */
+    static boolean concerns(ConfigFault fault, ChangedFile file) {
+        String finding = fault.place() + " " + fault.text();
+        return file.objects().stream()
+                        .flatMap(NewFindings::namesIn)
+                        .anyMatch(name -> name.length() > 1 && finding.contains(name))
+                || file.objects().stream().allMatch(object -> object.key().name().isEmpty())
+                || file.guest().isPresent();
+    }
+
+    /** The words of an object's name, and the values that its settings have lost. */
+    private static Stream<String> namesIn(ObjectChange object) {
+        return Stream.concat(
+                        Stream.of(object.key().name(), object.key().section()),
+                        object.settings().stream()
+                                .flatMap(
+                                        it ->
+                                                Stream.concat(
+                                                        Stream.of(it.name()),
+                                                        it.before().stream())))
+                .flatMap(NAME_SEPARATOR::splitAsStream);
+    }
+
     private void addFaults(Draft draft, RestorationPlan plan, List<String> findings)
             throws IOException {
         // The next guest with that id would inherit the permission.
@@ -98,7 +138,7 @@ final class NewFindings {
                                     .map(ConfigFault::identity)
                                     .toList());
         }
-        Set<ConfigFault> added = Set.copyOf(ConfigFault.without(faults, earlierFaults.get()));
+        added = Set.copyOf(ConfigFault.without(faults, earlierFaults.get()));
         for (ConfigFault fault : faults) {
             add(fault.place() + ": " + fault.text(), !added.contains(fault), draft, findings);
         }

@@ -43,6 +43,7 @@ final class SingleUndo {
     private final Change change;
     private final Optional<String> named;
     private final SortedMap<Long, Change> dependents = new TreeMap<>(Comparator.reverseOrder());
+    private boolean breaksOthers; // the last plan does; see NewFindings.hasUnrelated
 
     /** The user may have named a path, to which the change is narrowed already. */
     SingleUndo(ChangeUndo.Context context, Change change, Optional<String> named) {
@@ -86,7 +87,9 @@ final class SingleUndo {
             undo.requireUndone(before);
         }
         List<ChangeHead> heads = all.stream().map(Change::head).toList();
-        List<String> findings = new NewFindings(with.past(), heads).of(draft);
+        NewFindings broken = new NewFindings(with.past(), heads);
+        List<String> findings = broken.of(draft);
+        breaksOthers = broken.hasUnrelated(all);
         if (!findings.isEmpty() && !with.options().isForced()) {
             throw NewFindings.refusal(findings);
         }
@@ -273,6 +276,7 @@ final class SingleUndo {
         }
         return (dependents.isEmpty() || removed.isEmpty())
                 && plan.remaining().isEmpty()
+                && !breaksOthers
                 && plan.files().keepsMembers();
     }
 

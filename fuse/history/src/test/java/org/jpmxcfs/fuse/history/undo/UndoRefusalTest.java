@@ -3,13 +3,18 @@ package org.jpmxcfs.fuse.history.undo;
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
+import org.jpmxcfs.fuse.proxmox.check.FindingCode;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +46,27 @@ class UndoRefusalTest {
     @AfterEach
     void close() throws IOException {
         bench.close();
+    }
+
+    @Test
+    void shouldTellAFindingAboutAnotherUserFromOneAboutTheChange() throws IOException {
+        bench.save("user.cfg", USERS + "acl:1:/storage:ben@pve:PVEAuditor:\n");
+        List<Change> changes = bench.changes();
+        ChangedFile grant =
+                changes.stream()
+                        .flatMap(change -> change.files().stream())
+                        .filter(file -> file.objects().toString().contains("PVEAuditor"))
+                        .findAny()
+                        .orElseThrow();
+
+        assertTrue(NewFindings.concerns(missingUser("ben@pve"), grant));
+        assertFalse(NewFindings.concerns(missingUser("eva@pve"), grant));
+    }
+
+    private static ConfigFault missingUser(String name) {
+        String text = "names user %s, which does not exist".formatted(name);
+        return new ConfigFault(
+                FindingCode.DANGLING_REFERENCE, "user.cfg, line 2", text, name, path -> true);
     }
 
     @Test
