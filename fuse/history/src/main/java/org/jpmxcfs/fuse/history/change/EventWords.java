@@ -124,6 +124,9 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
 
     @Override
     public Phrase created(Event.Created event) {
+        if (MarkRules.isUnrestrictedToken(object)) {
+            return Phrase.of("created (all rights of its user)");
+        }
         // All vnets have the type vnet.
         Optional<String> type =
                 event.type().filter(name -> !name.equals(object.key().kind().label()));

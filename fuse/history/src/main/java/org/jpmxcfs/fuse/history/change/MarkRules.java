@@ -147,9 +147,41 @@ public final class MarkRules {
                 if (!setting.removed().isEmpty()) {
                     marks.add(ChangeMark.REMOVAL);
                 }
+            } else if (object.effect() == Effect.CHANGED && letsInAgain(kind, setting)) {
+                marks.add(ChangeMark.GRANT);
             }
         }
+        if (isUnrestrictedToken(object)) {
+            marks.add(ChangeMark.GRANT);
+        }
         return marks;
+    }
+
+    /** Whether a user is enabled, or the expiry of a user or token is lifted or no longer past. */
+    private boolean letsInAgain(ObjectKind kind, SettingChange setting) {
+        if (kind != ObjectKind.USER && kind != ObjectKind.TOKEN) {
+            return false;
+        }
+        long before = numberIn(setting.before());
+        long after = numberIn(setting.after());
+        long now = change.head().timeMillis() / 1_000;
+        return switch (setting.name()) {
+            case "enable" -> before == 0 && after != 0;
+            case "expire" -> before != 0 && (after == 0 || (before <= now && now < after));
+            default -> false;
+        };
+    }
+
+    private static long numberIn(Optional<String> value) {
+        return value.filter(text -> text.matches("\\d{1,18}")).map(Long::parseLong).orElse(0L);
+    }
+
+    /** Whether it is a new token without privilege separation, which has all rights of its user. */
+    static boolean isUnrestrictedToken(ChangedObject object) {
+        return object.key().kind() == ObjectKind.TOKEN
+                && object.effect() == Effect.ADDED
+                && settings(object)
+                        .noneMatch(it -> it.name().equals("privsep") && numberIn(it.after()) != 0);
     }
 
     private Optional<ChangeMark> ofRole(ChangedObject permission, SettingChange role) {
@@ -180,10 +212,11 @@ public final class MarkRules {
 
     private static boolean weakensProtection(ChangedObject object) {
         return switch (object.effect()) {
-            case ADDED -> false;
+            case ADDED -> object.key().kind() == ObjectKind.REALM && !object.key().isBuiltIn();
             case REMOVED -> SAFEGUARDS.contains(object.key().kind());
             case CHANGED ->
                     object.sections().stream().anyMatch(MarkRules::hasWeakenedSetting)
+                            || object.sections().stream().anyMatch(BackupRules::weakens)
                             || losesBlockingRule(object)
                             || object.events().stream().anyMatch(MarkRules::removesSecondFactor);
         };
@@ -202,6 +235,9 @@ public final class MarkRules {
         SettingRow row = KnownSettings.of(kind, setting.name());
         Optional<String> before = setting.before();
         Optional<String> after = setting.after();
+        if (kind == ObjectKind.REALM && row.is(SettingRow.Trait.PLACE)) {
+            return after.isPresent() && !setting.name().equals("port"); // another server decides
+        }
         if (row.protectiveOption().isPresent()) {
             if (before.isEmpty() || after.isEmpty()) {
                 return false; // the whole device was added or removed

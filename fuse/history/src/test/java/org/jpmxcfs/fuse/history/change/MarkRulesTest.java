@@ -47,6 +47,26 @@ class MarkRulesTest {
                     user.cfg $ token:b@pve!t:0:1:: $ token:b@pve!t:0:0:: $ protection
                     user.cfg $ token:b@pve!t:0:0:: $ token:b@pve!t:0:1:: $ ''
                     user.cfg $ token:b@pve!t:0:1:: $ '' $ removal
+                    user.cfg $ '' $ token:b@pve!t:0:0:: $ grant
+                    user.cfg $ '' $ token:b@pve!t:0:1:: $ ''
+                    user.cfg $ token:b@pve!t:4000000000:1:: $ token:b@pve!t:0:1:: $ grant
+                    user.cfg $ '' $ user:b@pve:1:0:::::: $ ''
+                    user.cfg $ user:b@pve:0:0:::::: $ user:b@pve:1:0:::::: $ grant
+                    user.cfg $ user:b@pve:1:0:::::: $ user:b@pve:0:0:::::: $ ''
+                    user.cfg $ user:b@pve:1:9:::::: $ user:b@pve:1:4000000000:::::: $ grant
+                    user.cfg $ user:b@pve:1:4000000000:::::: $ user:b@pve:1:4000000009:::::: $ ''
+                    domains.cfg $ pve: pve $ pve: pve~~openid: sso~\tautocreate 1 $ protection
+                    domains.cfg $ ldap: l~\tserver1 a $ ldap: l~\tserver1 b $ protection
+                    domains.cfg $ ldap: l~\tserver1 a $ ldap: l~\tserver1 a~\tport 636 $ ''
+                    jobs.cfg $ vzdump: j~\tvmid 100,101 $ vzdump: j~\tvmid 100 $ protection
+                    jobs.cfg $ vzdump: j~\tvmid 100 $ vzdump: j~\tvmid 100,101 $ ''
+                    jobs.cfg $ vzdump: j~\tvmid 100 $ vzdump: j~\tall 1 $ ''
+                    jobs.cfg $ vzdump: j~\tall 1 $ vzdump: j~\tall 1~\texclude 100 $ protection
+                    jobs.cfg $ vzdump: j~\tall 1 $ vzdump: j~\tvmid 100 $ protection
+                    jobs.cfg $ vzdump: j~\tprune-backups keep-daily=14 $ vzdump: j~\tprune-backups keep-last=1 $ protection
+                    jobs.cfg $ vzdump: j~\tprune-backups keep-last=2 $ vzdump: j~\tprune-backups keep-last=10 $ ''
+                    storage.cfg $ dir: s $ dir: s~\tprune-backups keep-last=3 $ protection
+                    storage.cfg $ dir: s~\tprune-backups keep-last=3 $ dir: s~\tprune-backups keep-all=1 $ ''
                     domains.cfg $ pve: pve~\ttfa type=oath $ pve: pve $ protection
                     domains.cfg $ pve: pve $ pve: pve~\ttfa type=oath $ ''
                     priv/tfa.cfg $ {"users":{"b@pve":{"totp":[{"id":"a"}]}}} $ {"users":{}} $ protection secret
@@ -101,6 +121,17 @@ class MarkRulesTest {
                 .save("user.cfg", "\n")
                 .delete("firewall/100.fw")
                 .save("jobs.cfg", "\n")
+                .delete(GUEST);
+
+        assertEquals("removal", marksOfLastChange());
+    }
+
+    @Test
+    void shouldSeeNoWeakerJobInTheDestructionOfOneOfItsGuests() throws IOException {
+        story.save(GUEST, "cores: 1\n").save("jobs.cfg", "vzdump: j\n\tvmid 100,101\n");
+
+        story.later(story.task("alice@pve", "qmdestroy 100"))
+                .save("jobs.cfg", "vzdump: j\n\tvmid 101\n")
                 .delete(GUEST);
 
         assertEquals("removal", marksOfLastChange());
