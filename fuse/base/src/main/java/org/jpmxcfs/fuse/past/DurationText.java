@@ -68,6 +68,19 @@ public record DurationText(long months, Duration exact) {
         return UNITS.keySet().stream().filter(word::matches).findAny().map(UNITS::get);
     }
 
+    /** A number of seconds as people read it: {@code 2 d 3 h}, never more than two units. */
+    public static String format(long seconds) {
+        long[] parts = {seconds / 86_400, seconds / 3_600 % 24, seconds / 60 % 60, seconds % 60};
+        String[] units = {"d", "h", "min", "s"};
+        for (int i = 0; i < parts.length - 1; i++) {
+            if (parts[i] > 0) {
+                String first = parts[i] + " " + units[i];
+                return parts[i + 1] == 0 ? first : first + " " + parts[i + 1] + " " + units[i + 1];
+            }
+        }
+        return seconds + " s";
+    }
+
     /** Its length, with months of average length. */
     public Duration length() {
         return ChronoUnit.MONTHS.getDuration().multipliedBy(months).plus(exact);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.status.Measured;
 import org.jpmxcfs.fuse.status.Quantity;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -196,7 +197,7 @@ public final class Facts {
             case BYTES -> size(number);
             case MICROS -> micros(number);
             case MILLIS -> number + " ms";
-            case SECONDS -> duration(number);
+            case SECONDS -> DurationText.format(number);
             case EPOCH_SECONDS -> time(Instant.ofEpochSecond(number));
             case EPOCH_MILLIS -> timeOfMillis(number);
         };
@@ -226,19 +227,6 @@ public final class Facts {
             step++;
         }
         return step == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", value, SIZES[step]);
-    }
-
-    /** A number of seconds as people read it: {@code 2 d 3 h}, never more than two units. */
-    public static String duration(long seconds) {
-        long[] parts = {seconds / 86_400, seconds / 3_600 % 24, seconds / 60 % 60, seconds % 60};
-        String[] units = {"d", "h", "min", "s"};
-        for (int i = 0; i < parts.length - 1; i++) {
-            if (parts[i] > 0) {
-                String first = parts[i] + " " + units[i];
-                return parts[i + 1] == 0 ? first : first + " " + parts[i + 1] + " " + units[i + 1];
-            }
-        }
-        return seconds + " s";
     }
 
     /** A name for people, who see the unit beside the number. */

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.status.CorosyncStatus;
 import org.jpmxcfs.fuse.status.Measured;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -139,6 +140,6 @@ class FactsTest {
     @ParameterizedTest
     @CsvSource({"0,0 s", "59,59 s", "60,1 min", "3661,1 h 1 min", "172800,2 d"})
     void shouldWriteDurationsForPeople(long seconds, String expected) {
-        assertEquals(expected, Facts.duration(seconds));
+        assertEquals(expected, DurationText.format(seconds));
     }
 }

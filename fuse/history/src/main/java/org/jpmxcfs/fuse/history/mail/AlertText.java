@@ -7,6 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.jpmxcfs.fuse.history.change.MarkRules;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.util.Plural;
@@ -34,6 +36,7 @@ final class AlertText {
     private static final Logger LOG = LoggerFactory.getLogger(AlertText.class);
 
     private static final int LINES_MAX = 200;
+    private static final String NO_DIFFERENCE = "no setting differs";
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
@@ -44,6 +47,10 @@ final class AlertText {
     private final ChangeLines changeLines;
     private final Map<ChangeMark, Long> changeCounts = new EnumMap<>(ChangeMark.class);
     private final List<String> gaps = new ArrayList<>();
+    private final Map<Long, Integer> differingCounts = new HashMap<>(); // by a gap's first entry
+    private long unrecordedSeconds; // of the gaps that a takeover has ended
+    private int harmlessGapCount; // those after which no setting differs
+    private boolean hasLogGap;
 
     AlertText(String node, Set<ChangeMark> wanted, ZoneId zone) {
         this.node = node;
@@ -77,6 +84,7 @@ final class AlertText {
     /** Adds a gap of the cluster log, with the text of its line. */
     void addLogGap(long timeMillis, String text) {
         String time = TIME.format(Instant.ofEpochMilli(timeMillis).atZone(zone));
+        hasLogGap = true;
         gaps.add("cluster log at %s: %s".formatted(time, Printable.line(text)));
     }
 
@@ -86,10 +94,30 @@ final class AlertText {
         Optional<Coverage.Gap> gap =
                 recorded.stream().filter(one -> one.has(head.number())).findFirst();
         if (gap.filter(one -> one.isStart() && one.firstIndex() == head.number()).isEmpty()) {
-            gap.filter(one -> one.lastIndex() == head.number())
-                    .ifPresent(one -> gaps.add(one.words(zone)));
+            gap.ifPresent(one -> addPartOfGap(one, change));
             add(change);
         }
+    }
+
+    /** A gap ends with one takeover for each known author, and has its line with the last one. */
+    private void addPartOfGap(Coverage.Gap gap, Change takeover) {
+        int count = (int) takeover.objects().stream().filter(it -> !it.isRoutine()).count();
+        int differingCount = differingCounts.merge(gap.firstIndex(), count, Integer::sum);
+        if (gap.lastIndex() != takeover.head().number()) {
+            return;
+        }
+        long seconds = gap.isStart() ? 0 : Math.max(1, (gap.toMillis() - gap.fromMillis()) / 1_000);
+        unrecordedSeconds += seconds;
+        harmlessGapCount += differingCount == 0 ? 1 : 0;
+        gaps.add(
+                "%s%s: %s; %s"
+                        .formatted(
+                                gap.words(zone),
+                                seconds == 0 ? "" : " (" + DurationText.format(seconds) + ")",
+                                Printable.line(takeover.head().takeover().orElseThrow()),
+                                differingCount == 0
+                                        ? NO_DIFFERENCE
+                                        : "it changed " + Plural.of(differingCount, "object")));
     }
 
     /** A change on which the code fails is a gap, so that it blocks no later alert. */
@@ -161,9 +189,18 @@ final class AlertText {
         List<String> counts = new ArrayList<>();
         changeCounts.forEach((mark, count) -> counts.add(Plural.of(count, noun(mark))));
         if (!gaps.isEmpty()) {
-            counts.add(Plural.of(gaps.size(), "gap"));
+            counts.add(Plural.of(gaps.size(), "gap") + gapSummary());
         }
         return "jpmxcfs alert on %s: %s".formatted(node, String.join(", ", counts));
+    }
+
+    private String gapSummary() {
+        if (gaps.size() == 1 && hasLogGap) {
+            return " in the cluster log";
+        }
+        String length =
+                unrecordedSeconds == 0 ? "" : " of " + DurationText.format(unrecordedSeconds);
+        return harmlessGapCount == gaps.size() ? length + ", " + NO_DIFFERENCE : length;
     }
 
     private static String noun(ChangeMark mark) {
@@ -191,9 +228,13 @@ final class AlertText {
             lines.addAll(changeLines.lines());
             lines.add("");
         }
-        lines.add(
-                "On %s, 'jpmxcfs history -p' shows the differences."
-                        .formatted(Printable.line(node)));
+        String place = "On " + Printable.line(node);
+        if (!changeCounts.isEmpty() || differingCounts.values().stream().anyMatch(n -> n > 0)) {
+            lines.add(place + ", 'jpmxcfs history -p' shows the differences.");
+        }
+        if (hasLogGap) {
+            lines.add(place + ", 'jpmxcfs log' shows the lines before and after the gap.");
+        }
         return lines;
     }
 }

@@ -184,10 +184,25 @@ class AlertMailTest {
         pass(4);
 
         assertEquals(List.of("1 grant, 1 gap"), subjects());
+        assertTrue(mails().get(0).contains("; it changed 1 object"), mails()::toString);
         assertTrue(mails().get(0).contains("  not recorded "), mails()::toString);
         assertTrue(
                 mails().get(0).contains("time and author unknown  [grant] permission / eve@pve"),
                 mails()::toString);
+    }
+
+    @Test
+    void shouldSayWhyThereWasAGapAndThatNoSettingDiffers() throws IOException {
+        story.cutOff().save(USERS, "acl:1:/:ann@pve:Administrator:\n").takeOver();
+        story.save("datacenter.cfg", "keyboard: de\n");
+
+        story.cutOff().save("nodes/node1/lrm_status", "{}").takeOver();
+        pass(4);
+
+        assertTrue(subjects().get(0).endsWith(", no setting differs"), subjects()::toString);
+        String mail = mails().get(0);
+        assertTrue(mail.matches("(?s).*not recorded .* \\(\\d+ \\w+\\): (copied|loaded) .*"), mail);
+        assertFalse(mail.contains("history -p"), mail);
     }
 
     @Test
@@ -201,7 +216,8 @@ class AlertMailTest {
         restart();
         pass(120);
 
-        assertEquals(List.of("1 gap"), subjects());
+        assertEquals(List.of("1 gap in the cluster log"), subjects());
+        assertTrue(mails().get(0).contains("'jpmxcfs log'"), mails()::toString);
         assertTrue(mails().get(0).contains(": missing here: 3 lines of node2"), mails()::toString);
     }
 

@@ -34,6 +34,7 @@ import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.machine.ShellWord;
+import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
@@ -226,7 +227,7 @@ public final class ClusterCommand extends CommandGroup {
             err.println(
                     "within %s, run on %s: jpmxcfs cluster join %s"
                             .formatted(
-                                    Facts.duration(valid.toSeconds()),
+                                    DurationText.format(valid.toSeconds()),
                                     node,
                                     isPrinted
                                             ? "TOKEN%s, with the %s above as TOKEN"
