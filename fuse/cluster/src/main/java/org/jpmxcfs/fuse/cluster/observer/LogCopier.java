@@ -31,6 +31,9 @@ final class LogCopier implements AutoCloseable {
     /** A restarted pmxcfs gets the recorded lines back once Corosync runs, and then has no gap. */
     private static final long MERGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
+    /** After a longer pause between two polls, the end of a ring may have been missed. */
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
     private final PeerLog log;
     private final Ring ring;
     private final LogRecorder recorder;
@@ -45,6 +48,8 @@ final class LogCopier implements AutoCloseable {
                             LOG.warn("the cluster log is not recorded, trying again: {}", reason));
     private long ringReadNanos;
     private long beforeRestartNanos; // of the last poll that found no bare restart
+    private long polledNanos;
+    private boolean isWatching; // all lines were recorded, and no poll was missed since
     private String ringTrouble = ""; // as last logged
 
     /** Dumps all lines that pmxcfs holds, in the form of {@code .clusterlog}. */
@@ -75,7 +80,9 @@ final class LogCopier implements AutoCloseable {
     /** Records the new lines, and returns the nanoseconds until the next poll. */
     long copy() throws IOException {
         List<LogLine> newest = log.read();
-        if (!recorder.isBareRestart(newest)) {
+        isWatching &= nanoClock.getAsLong() - polledNanos < PAUSE_NANOS_MAX;
+        polledNanos = nanoClock.getAsLong();
+        if (isWatching || !recorder.isBareRestart(newest)) {
             beforeRestartNanos = nanoClock.getAsLong();
         } else if (nanoClock.getAsLong() - beforeRestartNanos < MERGE_NANOS_MAX) {
             return POLL_NANOS;
@@ -84,7 +91,8 @@ final class LogCopier implements AutoCloseable {
         boolean isPartial = newest.size() >= PeerLog.SHOWN_MAX;
         boolean isBurst = isPartial && !recorder.isContinuedBy(newest);
         List<LogLine> lines = isBurst || (isPartial && isDue) ? readRing(newest) : newest;
-        boolean isRecorded = recorder.record(lines);
+        boolean isRecorded = recorder.record(lines, isWatching);
+        isWatching = isRecorded && (isWatching || !lines.isEmpty());
         unshared.check(lines);
         return isBurst && isRecorded ? BURST_POLL_NANOS : POLL_NANOS;
     }

@@ -131,9 +131,19 @@ public final class LogRecorder {
      * @return false if the sink has declined a line; the next call continues there
      */
     public boolean record(List<LogLine> ring) throws IOException {
+        return record(ring, false);
+    }
+
+    /**
+     * The same. A new ring follows no gap if the former one was read up to its end.
+     *
+     * @param isWatched whether the caller has polled without a pause since it last recorded a ring
+     */
+    public boolean record(List<LogLine> ring, boolean isWatched) throws IOException {
         recognizeStored(ring);
         List<Fresh> fresh = freshLinesOf(ring);
-        if (!fresh.isEmpty() && !append(fresh, mayFollowGap(ring, fresh.get(0)))) {
+        boolean isSeamless = isWatched && !ring.isEmpty() && ring.get(0).uid() == 1;
+        if (!fresh.isEmpty() && !append(fresh, !isSeamless && mayFollowGap(ring, fresh.get(0)))) {
             return false;
         }
         ring.stream().filter(isCopied).forEach(line -> lastUids.put(line.node(), line.uid()));

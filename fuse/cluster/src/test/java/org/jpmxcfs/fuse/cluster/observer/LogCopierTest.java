@@ -99,7 +99,21 @@ class LogCopierTest {
     }
 
     @Test
-    void aRestartOfPmxcfsWithoutAMergeIsAPossibleGap() throws IOException {
+    void aRestartOfPmxcfsBetweenTwoPollsIsNoGap() throws IOException {
+        Files.delete(mount.resolve(".clusterlog"));
+        for (int second = 0; second < 60; second++) {
+            nanos += TimeUnit.SECONDS.toNanos(1);
+            copier.copy();
+        }
+
+        restartPmxcfs();
+
+        assertEquals(List.of("start"), recorded.subList(60, recorded.size()));
+    }
+
+    @Test
+    void aRestartOfPmxcfsDuringAPauseIsAPossibleGap() throws IOException {
+        nanos += TimeUnit.MINUTES.toNanos(1);
         restartPmxcfs();
 
         nanos += TimeUnit.MINUTES.toNanos(1);
