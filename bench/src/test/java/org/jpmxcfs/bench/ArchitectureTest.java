@@ -241,7 +241,7 @@ class ArchitectureTest {
                         "CompleteListing", // the files that the view leaves out
                         "FastExport", // released commit ids
                         "HistoryEndpoints", // the web UI's versions of a file
-                        "RedactionSearch", // contents, which the view masks
+                        "SoughtLines", // contents, which the view masks
                         "UndoPlanner", // the files that the view leaves out
                         "WatchCommand"), // watch --steps, and its released JSON
                 usersOf(

@@ -28,7 +28,8 @@ import org.jpmxcfs.fuse.data.DatabaseImport;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SharedFiles;
-import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
+import org.jpmxcfs.fuse.history.redaction.SoughtLines;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
@@ -543,7 +544,8 @@ class AuditTrailTest {
                         node.journal,
                         node.materializer,
                         node.archive,
-                        Disclosure.HARMLESS::shownLength);
+                        Disclosure.HARMLESS::shownLength,
+                        RedactionSearch::complete);
         trail.use(node(node, entries));
         return trail;
     }
@@ -569,7 +571,7 @@ class AuditTrailTest {
 
     private static void redact(StoredNode node, long index) throws IOException {
         try (OpenPast past = OpenPast.of(node.data())) {
-            RedactionSearch.Sought lines = RedactionSearch.linesOf(past, FILE, index);
+            RedactionSearch.Sought lines = SoughtLines.linesOf(past, FILE, index);
             RedactionSearch.Found found =
                     RedactionSearch.of(past, FILE, lines, "anna", "a", ProgressListener.NONE);
             new Redactions(node.files()).add(found.redaction());

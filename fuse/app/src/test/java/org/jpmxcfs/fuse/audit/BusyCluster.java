@@ -15,7 +15,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
-import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
@@ -199,6 +199,12 @@ final class BusyCluster implements AutoCloseable {
 
     /** Sets a password, which is also in the request and in the log, and replaces it. */
     String usePassword() {
+        String password = setPassword();
+        replacePassword(password);
+        return password;
+    }
+
+    String setPassword() {
         String password = "secret" + Long.toUnsignedString(random.nextLong());
         String request = "update VM 100: -description " + password;
         log("pvedaemon", request);
@@ -208,10 +214,18 @@ final class BusyCluster implements AutoCloseable {
                 STORAGES,
                 "dir: local\n\tpath /" + password + "\n");
         timeMillis += 3_000;
+        return password;
+    }
+
+    /** Saves another version of the file that still has the password. */
+    void editBeside(String password) {
+        save(1, VIM, STORAGES, "dir: s%d\n\tpath /%s\n".formatted(random.nextInt(999), password));
+    }
+
+    void replacePassword(String password) {
         save(1, VIM, STORAGES, "dir: local\n\tpath /var/lib/vz\n");
         timeMillis += TextRemoval.APART_MILLIS_MAX / 2;
         passwords.add(password);
-        return password;
     }
 
     private void repeatRequest() {
@@ -351,32 +365,40 @@ final class BusyCluster implements AutoCloseable {
     }
 
     void requestRedaction(String password) throws IOException {
+        request(search(password, "n1"));
+    }
+
+    /** The request that this node makes under a name. Its daemon takes itself for n1. */
+    Redaction search(String password, String nodeName) throws IOException {
         Redaction found;
         try (OpenPast past = OpenPast.of(data())) {
             RedactionSearch.Sought text = RedactionSearch.Sought.text(password);
             found =
-                    RedactionSearch.of(past, STORAGES, text, "ann", "n1", ProgressListener.NONE)
+                    RedactionSearch.of(past, STORAGES, text, "ann", nodeName, ProgressListener.NONE)
                             .redaction();
         }
         // Without a random ID and the present time, so that both nodes of a comparison agree.
-        Redaction fixed =
-                new Redaction(
-                        found.format(),
-                        "r" + ++redactionCount,
-                        found.path(),
-                        found.user(),
-                        found.node(),
-                        timeMillis,
-                        found.fromMillis(),
-                        found.toMillis(),
-                        found.fromVersion(),
-                        found.toVersion(),
-                        found.writes(),
-                        found.files(),
-                        found.texts());
-        String path = "priv/jpmxcfs/redacted/redaction-" + fixed.id();
+        return new Redaction(
+                found.format(),
+                "r" + ++redactionCount,
+                found.path(),
+                found.user(),
+                found.node(),
+                timeMillis,
+                found.fromMillis(),
+                found.toMillis(),
+                found.fromVersion(),
+                found.toVersion(),
+                found.writes(),
+                found.files(),
+                found.texts(),
+                found.places());
+    }
+
+    void request(Redaction redaction) throws IOException {
+        String path = "priv/jpmxcfs/redacted/redaction-" + redaction.id();
         files().makeDirectoriesAbove(path);
-        save(1, VIM, path, new String(StatusJson.bytes(fixed), StandardCharsets.US_ASCII));
+        save(1, VIM, path, new String(StatusJson.bytes(redaction), StandardCharsets.US_ASCII));
     }
 
     void carryOutRedactions() throws IOException {
@@ -396,7 +418,8 @@ final class BusyCluster implements AutoCloseable {
                         node.journal,
                         node.materializer,
                         node.archive,
-                        Disclosure.HARMLESS::shownLength);
+                        Disclosure.HARMLESS::shownLength,
+                        RedactionSearch::complete);
         trail.use(
                 new AuditTrail.Node() {
                     @Override

@@ -32,9 +32,10 @@ import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.change.UndoneChanges;
-import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
-import org.jpmxcfs.fuse.history.redaction.RedactionSearch.Found;
-import org.jpmxcfs.fuse.history.redaction.RedactionSearch.Sought;
+import org.jpmxcfs.fuse.history.redaction.SoughtLines;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Found;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Sought;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.trial.Trials;
@@ -185,7 +186,7 @@ class RedactedCopiesTest {
 
         // when
         try (OpenPast past = OpenPast.of(node.data())) {
-            Sought lines = RedactionSearch.linesOf(past, GUEST, index);
+            Sought lines = SoughtLines.linesOf(past, GUEST, index);
             carryOut(search(lines).redaction());
         }
 
@@ -378,7 +379,8 @@ class RedactedCopiesTest {
                 of.toVersion(),
                 of.writes(),
                 of.files(),
-                texts);
+                texts,
+                of.places());
     }
 
     private void carryOut(Redaction redaction) throws IOException {

@@ -36,7 +36,7 @@ final class StoredTexts {
         return all.toString();
     }
 
-    private static String ofFile(Path file) throws IOException {
+    static String ofFile(Path file) throws IOException {
         String name = file.getFileName().toString();
         try (InputStream stored = Files.newInputStream(file);
                 InputStream in =

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.archive.Archive;
@@ -26,10 +27,12 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.audit.ChainHead;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.TreeListener;
@@ -59,6 +62,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
+    private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final DataDirectory data;
@@ -68,6 +72,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     private final Materializer materializer;
     private final Archive archive;
     private final ToIntFunction<String> harmlessLength;
+    private final OwnRedactions own;
     private final BackgroundTask task =
             new BackgroundTask(
                     "audit",
@@ -103,7 +108,9 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             ChronicleJournal journal,
             Materializer materializer,
             Archive archive,
-            ToIntFunction<String> harmlessLength) {
+            ToIntFunction<String> harmlessLength,
+            OwnRedactions.Search search) {
+        this.own = new OwnRedactions(data, search);
         this.archive = archive;
         this.harmlessLength = harmlessLength;
         this.data = data;
@@ -197,7 +204,15 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             return false;
         }
         advance();
-        for (Redaction redaction : due) {
+        for (Redaction request : due) {
+            boolean isSearched =
+                    !done.has(request) && request.node().equals(Names.toText(nodeName));
+            Redaction redaction;
+            try {
+                redaction = isSearched ? request : own.of(request, pace());
+            } catch (StoppedException stopped) {
+                return true;
+            }
             RedactionRun run = new RedactionRun(redaction, harmlessLength, done.has(redaction));
             RedactionRun.Result result = carryOut(redaction, run);
             if (result == RedactionRun.Result.TOO_EARLY) {
@@ -223,6 +238,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             }
             done.add(redaction, run.indexes(), run.texts());
             if (run.archiveFailure().isEmpty()) {
+                own.finish(request);
                 archive.noteRedacted(redaction.id());
             }
             removedTexts = done.texts();
@@ -232,6 +248,24 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                     Plural.of(run.indexes().size(), "entry"));
         }
         return true;
+    }
+
+    private static final class StoppedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Rests after each few milliseconds of a replay, and ends it when this node stops. */
+    private ProgressListener pace() {
+        AtomicLong startNanos = new AtomicLong(System.nanoTime());
+        return (done, all) -> {
+            long workedNanos = System.nanoTime() - startNanos.get();
+            if (workedNanos >= WORK_NANOS) {
+                if (!restAsLong(workedNanos)) {
+                    throw new StoppedException();
+                }
+                startNanos.set(System.nanoTime());
+            }
+        };
     }
 
     private RedactionRun.Result carryOut(Redaction redaction, RedactionRun run) throws IOException {

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -24,6 +25,7 @@ import org.jpmxcfs.materializer.history.AtomicWrites;
  * @param files versions of the file with one of the contents
  * @param texts requests and log lines that lose their ends, beside the requests of the writes; null
  *     if an older version made it, which removes contents only
+ * @param places where other nodes can read the text in their own histories, before they remove it
  */
 public record Redaction(
         int format,
@@ -38,7 +40,8 @@ public record Redaction(
         long toVersion,
         List<Write> writes,
         List<FileVersion> files,
-        List<TextRemoval.Text> texts) {
+        List<TextRemoval.Text> texts,
+        List<Place> places) {
     public static final int FORMAT = 1;
 
     /** The clocks of nodes may differ by this. */
@@ -48,6 +51,46 @@ public record Redaction(
         writes = writes == null ? List.of() : List.copyOf(writes);
         files = files == null ? List.of() : List.copyOf(files);
         texts = texts == null ? null : List.copyOf(texts);
+        places = places == null ? List.of() : List.copyOf(places);
+    }
+
+    /**
+     * Where the text is in a version of a file or in a line of the cluster log. All fields must
+     * match, since a wrong text would remove other history.
+     *
+     * @param holder the inode of the file, or the process that has logged the line
+     * @param version that of the file; {@link #LINE} for a line
+     * @param size of the whole content or message
+     */
+    public record Place(
+            long holder, long version, long timeSeconds, int size, int offset, int length) {
+        public static final long LINE = -1;
+    }
+
+    /** This redaction, and all that a search of another history has found for it. */
+    public Redaction with(Redaction found) {
+        boolean hasContents = toVersion >= 0;
+        Redaction other = found.toVersion >= 0 ? found : this;
+        Redaction own = hasContents ? this : other;
+        return new Redaction(
+                format,
+                id,
+                path,
+                user,
+                node,
+                timeMillis,
+                Math.min(own.fromMillis, other.fromMillis),
+                Math.max(own.toMillis, other.toMillis),
+                Math.min(own.fromVersion, other.fromVersion),
+                Math.max(own.toVersion, other.toVersion),
+                union(writes, found.writes),
+                union(files, found.files),
+                texts == null ? null : union(texts, found.texts),
+                places);
+    }
+
+    private static <T> List<T> union(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 
     /** The files that have lost a content, as text. */

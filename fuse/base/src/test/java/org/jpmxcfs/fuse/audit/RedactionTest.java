@@ -73,6 +73,7 @@ class RedactionTest {
                 4,
                 List.of(write),
                 List.of(),
+                List.of(),
                 List.of());
     }
 }

@@ -35,6 +35,7 @@ import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.past.ChangeBounds;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.retention.HistoryReach;
 import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
@@ -203,7 +204,8 @@ final class NodeStorage extends NodePart {
                                 journal,
                                 materializer,
                                 archive,
-                                Disclosure.HARMLESS::shownLength));
+                                Disclosure.HARMLESS::shownLength,
+                                RedactionSearch::complete));
     }
 
     private boolean hasNoTree(StartDecision decision) throws IOException {

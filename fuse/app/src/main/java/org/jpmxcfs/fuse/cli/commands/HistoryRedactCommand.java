@@ -25,7 +25,8 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
+import org.jpmxcfs.fuse.history.redaction.SoughtLines;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
@@ -108,12 +109,12 @@ public final class HistoryRedactCommand extends PrintingCommand {
                 ProgressLine progress = reading()) {
             String name = treePath.name();
             if (at != null && at.asIndex().isPresent()) {
-                RedactionSearch.requireChangeOf(past, name, at.asIndex().getAsLong());
+                SoughtLines.requireChangeOf(past, name, at.asIndex().getAsLong());
             }
             RedactionSearch.Sought sought =
                     at == null
                             ? RedactionSearch.Sought.text(Names.ofText(text))
-                            : RedactionSearch.linesOf(past, name, at.index(past.timeline()));
+                            : SoughtLines.linesOf(past, name, at.index(past.timeline()));
             String user = new AuthorText().user(Processes.self());
             String node = mount.status().daemon().node();
             found = RedactionSearch.of(past, name, sought, user, node, progress);

@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.audit.Redaction;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.history.redaction.RedactionSearch.Found;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Found;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
@@ -323,15 +324,14 @@ class RedactionSearchTest {
         replace(FILE, "second");
 
         try (OpenPast past = OpenPast.of(new DataDirectory(dataDir))) {
-            RedactionSearch.requireChangeOf(past, FILE, own);
-            assertThrows(
-                    UserException.class, () -> RedactionSearch.requireChangeOf(past, FILE, other));
+            SoughtLines.requireChangeOf(past, FILE, own);
+            assertThrows(UserException.class, () -> SoughtLines.requireChangeOf(past, FILE, other));
         }
     }
 
     private Found search(long index) throws IOException {
         try (OpenPast past = OpenPast.of(new DataDirectory(dataDir))) {
-            RedactionSearch.Sought lines = RedactionSearch.linesOf(past, FILE, index);
+            RedactionSearch.Sought lines = SoughtLines.linesOf(past, FILE, index);
             return RedactionSearch.of(past, FILE, lines, "anna", "a", ProgressListener.NONE);
         }
     }

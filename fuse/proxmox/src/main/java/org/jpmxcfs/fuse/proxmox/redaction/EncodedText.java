@@ -1,11 +1,13 @@
-package org.jpmxcfs.fuse.history.redaction;
+package org.jpmxcfs.fuse.proxmox.redaction;
 
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -84,6 +86,13 @@ final class EncodedText {
             }
         }
         return first;
+    }
+
+    /** The part of a content that spells it, unless that is Base64. */
+    Optional<MatchResult> spellingIn(String content) {
+        return content.contains(plainPart)
+                ? escaped.matcher(content).results().findFirst()
+                : Optional.empty();
     }
 
     boolean isIn(String content) {

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history.redaction;
+package org.jpmxcfs.fuse.proxmox.redaction;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +10,7 @@ import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.audit.TextRemoval;
-import org.jpmxcfs.fuse.history.redaction.RedactionSearch.Line;
+import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Line;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;

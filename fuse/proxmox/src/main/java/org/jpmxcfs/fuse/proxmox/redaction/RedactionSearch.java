@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history.redaction;
+package org.jpmxcfs.fuse.proxmox.redaction;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -21,23 +22,20 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.Redaction;
 import org.jpmxcfs.fuse.audit.Redaction.FileVersion;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.TrialPaths;
-import org.jpmxcfs.fuse.history.EditContents;
-import org.jpmxcfs.fuse.history.legacy.EditGrouping;
 import org.jpmxcfs.fuse.past.OpenPast;
-import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Transfer;
-import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
-import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.history.Timeline;
@@ -56,7 +54,7 @@ import org.jpmxcfs.materializer.views.LogLine;
  * history.
  */
 public final class RedactionSearch {
-    private static final int TEXT_CHARS_MIN = 4;
+    static final int TEXT_CHARS_MIN = 4;
 
     private final Timeline timeline;
     private final String path;
@@ -65,6 +63,8 @@ public final class RedactionSearch {
     private final Sought sought;
     private final List<Predicate<String>> tests; // of a content, one for each text
     private final TextSearch texts;
+    private final Optional<TextPlaces> places; // only for a single text
+    private final Set<FileVersion> requested = new HashSet<>(); // by another node
     private final List<LogLine> baseLines = new ArrayList<>();
     private final Set<String> namesWithText = new TreeSet<>();
     private final Map<Long, Content> contents = new HashMap<>(); // present ones, by inode
@@ -156,6 +156,11 @@ public final class RedactionSearch {
         this.sought = sought;
         this.tests = sought.texts.stream().map(sought::testOf).toList();
         this.texts = TextSearch.of(sought);
+        this.places =
+                sought.texts.stream()
+                        .filter(text -> !sought.areLines)
+                        .findAny()
+                        .map(TextPlaces::new);
     }
 
     /** Matches a file, and such as {@code .FILE.swp} beside it. */
@@ -165,62 +170,6 @@ public final class RedactionSearch {
                 .formatted(
                         Pattern.quote(file.substring(0, start)),
                         Pattern.quote(file.substring(start)));
-    }
-
-    /** Refuses a mistyped number, which would stand for an earlier change and destroy that. */
-    public static void requireChangeOf(OpenPast past, String path, long index) throws IOException {
-        past.timeline().requireHeld(index);
-        boolean isChange =
-                index == past.timeline().baseIndex() // for what was written before the history
-                        // begins
-                        || past.changesOf(path).stream()
-                                .anyMatch(
-                                        step ->
-                                                step.firstIndex() <= index
-                                                        && index <= step.index());
-        if (!isChange) {
-            throw new RefusedException(
-                    "%s has no change %d".formatted(Printable.path(path), index),
-                    "'jpmxcfs history PATH' lists them");
-        }
-    }
-
-    /**
-     * The lines that an edit brought into a file, and that it no longer has.
-     *
-     * @throws UserException if the present file still has them all
-     */
-    public static Sought linesOf(OpenPast past, String path, long index) throws IOException {
-        Timeline timeline = past.timeline();
-        timeline.requireHeld(index);
-        List<PathChange> steps = past.changesOf(path);
-        List<PathChange> edits =
-                EditGrouping.of(steps).stream().filter(edit -> edit.firstIndex() <= index).toList();
-        Set<String> lines = new HashSet<>();
-        long before = timeline.baseIndex();
-        if (edits.isEmpty()) { // it was written before the history begins
-            lines.addAll(lines(content(past, path, before)));
-        } else {
-            PathChange edit = edits.get(edits.size() - 1);
-            // Of each step: the next one may have replaced a line at once.
-            EditContents.forEach(
-                    timeline,
-                    steps.stream()
-                            .filter(step -> step.index() >= edit.firstIndex())
-                            .filter(step -> step.index() <= edit.index())
-                            .toList(),
-                    ProgressListener.NONE,
-                    (step, file) -> lines.addAll(lines(text(file.after()))));
-            before = Math.max(before, edit.firstIndex() - 1);
-            lines.removeAll(lines(content(past, path, before)));
-        }
-        lines.removeAll(lines(content(past, path, timeline.lastIndex())));
-        if (lines.isEmpty()) {
-            throw new UserException(
-                    "%s still holds all that came in with that entry; change the file first, or name the entry that brought the password in"
-                            .formatted(Printable.path(path)));
-        }
-        return new Sought(lines, true, before);
     }
 
     /**
@@ -241,17 +190,39 @@ public final class RedactionSearch {
                 .forEach(change -> Collections.addAll(names, change.path(), change.place()));
         RedactionSearch search = new RedactionSearch(past.timeline(), path, names, sought);
         search.replay(progress);
+        for (String holder : search.holders) {
+            search.requireOther(holder);
+        }
         return search.found(user, node);
     }
 
-    private static String content(OpenPast past, String path, long index) throws IOException {
-        try (PastState then = past.at(index, ProgressListener.NONE)) {
-            return text(then.findName(path).flatMap(then::content).orElse(null));
+    /**
+     * Adds to the request of another node what this node's history has beyond it: the writes behind
+     * the versions that it names, and all that holds the text at its places.
+     */
+    public static Redaction complete(
+            Redaction request, DataDirectory data, ProgressListener progress) throws IOException {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            Timeline timeline = stored.timeline(stored.finalEntries());
+            Set<String> texts = new HashSet<>();
+            if (!request.places().isEmpty()) {
+                TextPlaces.read(request.places(), timeline, progress).ifPresent(texts::add);
+            }
+            if (texts.isEmpty() && request.files().isEmpty()) {
+                return request;
+            }
+            String path = Names.ofText(request.path());
+            RedactionSearch search =
+                    new RedactionSearch(timeline, path, Set.of(path), new Sought(texts, false, 0));
+            search.requested.addAll(request.files());
+            search.replay(progress);
+            search.selectTexts();
+            return request.with(search.redaction(request.user(), request.node()));
         }
     }
 
     /** In the files of some editors, lines end with NUL. */
-    private static Set<String> lines(String content) {
+    public static Set<String> lines(String content) {
         return content.replace('\0', '\n')
                 .lines()
                 .map(String::strip)
@@ -259,7 +230,7 @@ public final class RedactionSearch {
                 .collect(Collectors.toSet());
     }
 
-    private static String text(byte[] content) {
+    public static String text(byte[] content) {
         return content == null ? "" : new String(content, StandardCharsets.ISO_8859_1);
     }
 
@@ -270,26 +241,37 @@ public final class RedactionSearch {
             for (Attributes file : tree.entries()) {
                 look(tree, file, new Content(base, file.mtime() * 1_000, tree));
             }
-            baseLines.addAll(tree.clusterLog().newest(ClusterLog.LINES_MAX));
-            Collections.reverse(baseLines);
-            baseLines.forEach(texts::look);
+            lookAtLog(tree);
             long last = timeline.lastIndex();
             while (tree.appliedIndex() < last) {
                 Entry entry = replayer.next(last);
-                tree = replayer.tree();
+                if (replayer.tree()
+                        != tree) { // the journal's base has the lines of a gap before it
+                    tree = replayer.tree();
+                    lookAtLog(tree);
+                }
                 apply(entry, replayer, tree);
                 progress.advance(entry.index() - base, last - base);
             }
+            lookAtLog(tree);
             for (Map.Entry<Long, Content> present : contents.entrySet()) {
                 if (present.getValue().path != null && tree.get(present.getKey()) != null) {
-                    holders.add(requireOther(tree.pathOf(present.getKey())));
+                    holders.add(tree.pathOf(present.getKey()));
                 }
             }
         }
     }
 
+    private void lookAtLog(Tree tree) {
+        List<LogLine> lines = new ArrayList<>(tree.clusterLog().newest(ClusterLog.LINES_MAX));
+        Collections.reverse(lines);
+        lines.forEach(texts::look);
+        places.ifPresent(all -> lines.forEach(all::add));
+        baseLines.addAll(lines);
+    }
+
     /** Refuses to leave the content in a file that the user has to change first. */
-    private String requireOther(String place) throws UserException {
+    private void requireOther(String place) throws UserException {
         if (names.contains(place)) {
             throw new UserException(
                     "%s still holds this text, or was only changed in part since then; change the file first: rewrite it as a whole"
@@ -300,7 +282,6 @@ public final class RedactionSearch {
                     "the pending trial has saved what is to be removed; end it with 'jpmxcfs confirm'"
                             + " or 'jpmxcfs try --cancel', then try again");
         }
-        return place;
     }
 
     private Found found(String user, String node) throws IOException {
@@ -318,21 +299,7 @@ public final class RedactionSearch {
                         .summaryStatistics();
         List<String> files =
                 replaced.stream().map(content -> AtomicWrites.targetOf(content.path)).toList();
-        Redaction redaction =
-                new Redaction(
-                        Redaction.FORMAT,
-                        UUID.randomUUID().toString(),
-                        Names.toText(path),
-                        user,
-                        node,
-                        System.currentTimeMillis(),
-                        replaced.stream().mapToLong(c -> c.firstMillis).min().orElse(0),
-                        replaced.stream().mapToLong(c -> c.endMillis).max().orElse(0),
-                        replaced.stream().mapToLong(c -> c.firstVersion).min().orElse(-1),
-                        replaced.stream().mapToLong(c -> c.endVersion).max().orElse(-1),
-                        replaced.stream().flatMap(c -> c.writes.stream()).toList(),
-                        replaced.stream().flatMap(c -> c.files.stream()).toList(),
-                        texts.texts());
+        Redaction redaction = redaction(user, node);
         requireDistinct(redaction);
         return new Found(
                 indexes.getMin(),
@@ -353,6 +320,24 @@ public final class RedactionSearch {
                 texts.lines(),
                 List.copyOf(namesWithText),
                 replaced.stream().flatMap(c -> c.entries.stream()).distinct().toList());
+    }
+
+    private Redaction redaction(String user, String node) {
+        return new Redaction(
+                Redaction.FORMAT,
+                UUID.randomUUID().toString(),
+                Names.toText(path),
+                user,
+                node,
+                System.currentTimeMillis(),
+                replaced.stream().mapToLong(c -> c.firstMillis).min().orElse(0),
+                replaced.stream().mapToLong(c -> c.endMillis).max().orElse(0),
+                replaced.stream().mapToLong(c -> c.firstVersion).min().orElse(-1),
+                replaced.stream().mapToLong(c -> c.endVersion).max().orElse(-1),
+                replaced.stream().flatMap(c -> c.writes.stream()).toList(),
+                replaced.stream().flatMap(c -> c.files.stream()).toList(),
+                texts.texts(),
+                places.map(TextPlaces::all).orElse(List.of()));
     }
 
     /** The values of lines may be common, so they count only near a version that is removed. */
@@ -398,6 +383,7 @@ public final class RedactionSearch {
         if (entry.mutation() instanceof Mutation.LogMessage line) {
             lookAtName(line.user());
             lookAtName(line.tag());
+            places.ifPresent(all -> all.add(LogLine.of(0, entry, line)));
         }
         List<String> paths = Replayer.pathsOf(entry, tree);
         paths.forEach(this::lookAtName);
@@ -426,7 +412,7 @@ public final class RedactionSearch {
     }
 
     private void lookAtName(String name) {
-        if (!sought.areLines && tests.get(0).test(name)) {
+        if (places.isPresent() && tests.get(0).test(name)) {
             namesWithText.add(AtomicWrites.targetOf(name));
         }
     }
@@ -469,12 +455,14 @@ public final class RedactionSearch {
             return;
         }
         contents.put(file.inode(), content);
-        content.files.add(new FileVersion(file.inode(), file.version()));
+        FileVersion version = new FileVersion(file.inode(), file.version());
+        content.files.add(version);
         String place = tree.pathOf(file.inode());
         lookAtName(place);
-        if (content.path != null
-                || isHeldBy(place, text(tree.contentOnce(file.inode()).toBytes()))) {
+        String bytes = text(tree.contentOnce(file.inode()).toBytes());
+        if (content.path != null || requested.contains(version) || isHeldBy(place, bytes)) {
             content.path = place;
+            places.ifPresent(all -> all.add(file, bytes));
         }
     }
 
@@ -502,7 +490,7 @@ public final class RedactionSearch {
         }
         return beside.matcher(place).matches()
                 ? tests.stream().anyMatch(test -> test.test(content))
-                : tests.stream().allMatch(test -> test.test(content));
+                : !tests.isEmpty() && tests.stream().allMatch(test -> test.test(content));
     }
 
     private void end(Content content, Entry entry, Tree tree) {
