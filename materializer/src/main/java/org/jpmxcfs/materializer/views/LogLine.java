@@ -67,6 +67,10 @@ public record LogLine(
 
     /** This line with the uid 0, as when it is read from the journal. */
     public LogLine withoutUid() {
-        return new LogLine(0, index, timeSeconds, priority, pid, node, user, tag, text);
+        return withUid(0);
+    }
+
+    public LogLine withUid(long other) {
+        return new LogLine(other, index, timeSeconds, priority, pid, node, user, tag, text);
     }
 }

@@ -10,15 +10,23 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.history.LogFilter;
+import org.jpmxcfs.fuse.history.LogSearch;
+import org.jpmxcfs.fuse.history.LogWatch;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AfterEach;
@@ -254,6 +262,115 @@ class LogCommandTest {
         for (String out : List.of(run().out(), run("--json").out())) {
             assertFalse(out.strip().chars().anyMatch(Character::isISOControl), out);
         }
+    }
+
+    @Test
+    void jsonHasTheLettersThatAClientHasEscaped() throws IOException {
+        log("update VM 100: -name M\\u00fcller");
+
+        JsonNode line = new ObjectMapper().readTree(run("--json").out());
+
+        assertEquals("update VM 100: -name M\u00fcller", line.path("msg").asText());
+    }
+
+    @Test
+    void aGuestHasItsMovedDisks() throws IOException {
+        log("move disk VM 100: move --disk scsi0 --storage nas");
+        log("move volume CT 100: move --volume mp0 --storage nas");
+        log("update CT 100: resize --disk rootfs --size +1G");
+
+        assertEquals(3, texts("100").size());
+    }
+
+    @Test
+    void theOptionsAndPrioritiesOfJournalctlWork() throws IOException {
+        log(ERROR, "a", "root@pam", "failed");
+        log("fine");
+
+        assertEquals(List.of("failed"), texts("-p", "ERROR", "-S", "1h", "-U", "now"));
+        assertEquals(List.of("fine"), texts("-p", "informational", "-g", "^fi"));
+    }
+
+    @Test
+    void aTimeOfDayEndsAPeriodAfterItsStart() throws IOException {
+        log("meanwhile");
+        LocalTime now = LocalTime.now(ZoneId.systemDefault()).withNano(0);
+
+        assertEquals(
+                List.of("meanwhile"),
+                texts("--since=" + now.minusHours(3), "--until=" + now.plusHours(5)));
+    }
+
+    @Test
+    void anAnswerWithoutLinesSaysWhatMayBeMistyped() throws IOException {
+        log("anything");
+
+        assertTrue(run("--since=1h", "--until=2h").err().contains("does not end after"));
+        assertTrue(run("--node=A").err().contains("of the node 'A'; they are of a"));
+        assertTrue(run("--by=alicia").err().contains("user or program 'alicia'"));
+        assertFalse(run("--by=root", "--node=a", "--grep=x").err().contains("of this period"));
+        assertTrue(run("--until=999999").err().contains("--until sets no limit"));
+        assertEquals(List.of("anything"), texts("--until=999999"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aSearchSaysSinceWhenLoginsAreKept() throws IOException {
+        log("first");
+        append(0, new LogMessage(INFO, 5, "a", "root@pam", "login", "eve has logged in"));
+        time = time.plus(5, ChronoUnit.MINUTES);
+        logLogins(ClusterLog.LINES_MAX);
+        node.archiveAll();
+        long base = node.lastIndex();
+        node.journal.endSegment();
+        log("last");
+        node.dropJournalUpTo(base);
+
+        assertTrue(run("--grep=eve", "--json").err().contains("logins are kept only since"));
+        assertEquals("", run("--since=4m", "--json").err());
+        assertEquals("", run("-n", "3").err());
+        assertFalse(run("--priority=err").err().contains("logins"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aFollowerPrintsNewLinesWithoutAFlushAndMarksWhatItHasMissed() throws Exception {
+        log("before");
+        node.archiveAll();
+        try (LogWatch watch = new LogWatch(node.data())) {
+            watch.hasNews(); // the first reader has added its lock file to the directory
+            assertEquals(List.of("1 before"), linesAfter(0, watch));
+            node.write("file", "no line");
+            assertFalse(watch.hasNews());
+
+            log("next");
+            long seen = node.lastIndex();
+            assertTrue(watch.hasNews());
+            assertEquals(List.of("2 next"), linesAfter(1, watch));
+
+            log("missed");
+            logLogins(ClusterLog.LINES_MAX);
+            long base = node.lastIndex();
+            node.journal.endSegment();
+            log("after");
+            node.dropJournalUpTo(base);
+            assertTrue(watch.hasNews());
+            assertEquals(
+                    "0 lines may be missing here: the history has a gap",
+                    linesAfter(seen, watch).get(0));
+            assertFalse(watch.hasNews());
+        }
+    }
+
+    private List<String> linesAfter(long index, LogWatch watch) throws IOException {
+        List<LogLine> lines = new ArrayList<>();
+        LogFilter all = new LogFilter(Optional.empty(), Optional.empty(), line -> true, true);
+        try (LogSearch search =
+                new LogSearch(node.data(), all.after(index), ProgressListener.NONE)) {
+            search.forEach(false, lines::addAll);
+            watch.searchedUpTo(search.searchedIndex());
+        }
+        return lines.stream().map(line -> line.uid() + " " + line.text()).toList();
     }
 
     @Test

@@ -63,6 +63,11 @@ public record ArchivedLog(OpenArchive archive, long firstIndex, long lastIndex) 
         long index = Math.min(lastIndex, archive.entries().firstIndexFrom(record.index()));
         Entry end = ArchivedEntries.isPadding(record) ? archive.entries().entry(index, null) : null;
         long timeMillis = (end == null ? record : end).timeMillis(); // padding has no time
+        return gapAt(index, timeMillis);
+    }
+
+    /** The line that stands for those of a gap in the history. */
+    public static LogLine gapAt(long index, long timeMillis) {
         return LogLine.of(0, new Entry(index, 0, 0, 0, timeMillis, GAP), GAP);
     }
 }

@@ -65,9 +65,11 @@ final class CalendarText {
 
     private final String text;
     private final ZonedDateTime now;
+    private final Optional<Instant> start; // of the period that the text ends
     private final Map<Field, String> fields = new EnumMap<>(Field.class);
 
-    private CalendarText(String text, ZonedDateTime now) {
+    private CalendarText(String text, ZonedDateTime now, Optional<Instant> start) {
+        this.start = start;
         this.text = text;
         this.now = now;
     }
@@ -76,11 +78,12 @@ final class CalendarText {
      * Empty if the text is no such time.
      *
      * @param now in the zone of a time that names none
+     * @param start a time without a date is not before this one, even if it is in the future then
      * @throws IllegalArgumentException if it is ambiguous, or contradicts itself
      */
-    static Optional<Instant> parse(String text, ZonedDateTime now) {
+    static Optional<Instant> parse(String text, ZonedDateTime now, Optional<Instant> start) {
         try {
-            return Optional.of(new CalendarText(text, now).read());
+            return Optional.of(new CalendarText(text, now, start).read());
         } catch (DateTimeException noTime) {
             return Optional.empty();
         }
@@ -114,6 +117,9 @@ final class CalendarText {
                         .toLowerCase(Locale.ROOT)
                         // A period stands for its beginning: nobody wants to miss an early change.
                         .replace("this morning", "today")
+                        .replace("noon", "12:00")
+                        .replace("midnight", "0:00")
+                        .replaceAll("[\u00a0\u202f]", " ") // as browsers print times
                         .replaceFirst("^\\[(.*)]$", "$1")
                         // The logs of pveproxy and of the firewall have the day first.
                         .replaceFirst("^(\\d\\d)/(\\d\\d)/(\\d{4}):", "$3-$2-$1 ")
@@ -186,7 +192,9 @@ final class CalendarText {
 
     /** A local time, or that many days before if it is in the future. */
     private LocalDateTime past(LocalDateTime time, int days) {
-        return time.atZone(now.getZone()).isAfter(now) ? time.minusDays(days) : time;
+        LocalDateTime last = time.atZone(now.getZone()).isAfter(now) ? time.minusDays(days) : time;
+        Instant instant = last.atZone(now.getZone()).toInstant();
+        return start.filter(it -> !instant.isAfter(it)).isPresent() ? last.plusDays(days) : last;
     }
 
     /** When the clocks are set back, an hour occurs twice. Midnight still begins its day. */

@@ -30,7 +30,7 @@ public record TimeText(InstantSource clock, ZoneId zone) {
         Instant time =
                 ago(text.strip(), now)
                         .or(() -> sinceEpoch(text.strip()))
-                        .or(() -> CalendarText.parse(text, now))
+                        .or(() -> CalendarText.parse(text, now, Optional.empty()))
                         .orElseThrow(
                                 () ->
                                         new IllegalArgumentException(
@@ -41,6 +41,16 @@ public record TimeText(InstantSource clock, ZoneId zone) {
                             .formatted(text, PRESENT.format(now)));
         }
         return time;
+    }
+
+    /**
+     * As {@link #parse}, but a time without a date is the next one if the last is not after a
+     * start.
+     */
+    public Instant parseEnd(String text, Instant start) {
+        Instant last = parse(text);
+        return CalendarText.parse(text, clock.instant().atZone(zone), Optional.of(start))
+                .orElse(last);
     }
 
     private static Optional<Instant> ago(String text, ZonedDateTime now) {

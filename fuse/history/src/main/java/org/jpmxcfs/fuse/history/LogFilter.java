@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history;
 
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.past.Moment;
@@ -42,6 +43,16 @@ public record LogFilter(
                         .asTime()
                         .map(time -> time.getEpochSecond() < first.timeSeconds())
                         .orElseGet(() -> first.uid() > 1 && isFrom(since.get(), first));
+    }
+
+    /** Whether the period has no start, or one before an entry with this time. */
+    boolean beginsBefore(long index, Instant time) {
+        return since.map(
+                        start ->
+                                start.asTime()
+                                        .map(time::isAfter)
+                                        .orElseGet(() -> start.asIndex().orElseThrow() + 1 < index))
+                .orElse(true);
     }
 
     boolean isInPeriod(LogLine line) {

@@ -8,6 +8,7 @@ import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.views.LogLine;
+import org.jpmxcfs.transport.ipc.LogText;
 
 /**
  * Formats a line of the cluster log as a JSON object with the keys of {@code .clusterlog}, and
@@ -21,8 +22,7 @@ public final class LogLineJson {
         String text = LateAuthor.withoutClient(line.text());
         boolean isEdit = text.startsWith("update VM ");
         return of(line).put(
-                        "msg",
-                        Names.toText(isEdit ? Disclosure.WITHOUT_SECRETS.ofRequest(text) : text));
+                        "msg", textOf(isEdit ? Disclosure.WITHOUT_SECRETS.ofRequest(text) : text));
     }
 
     public static ObjectNode of(LogLine line) {
@@ -36,14 +36,19 @@ public final class LogLineJson {
                         .put("tag", Names.toText(line.tag()))
                         .put("pid", line.pid())
                         .put("node", Names.toText(line.node()))
-                        .put("user", Names.toText(line.user()))
-                        .put("msg", Names.toText(line.text()));
+                        .put("user", textOf(line.user()))
+                        .put("msg", textOf(line.text()));
         LoggedAction.of(line).ifPresent(action -> put(json.putObject("action"), action));
         return json;
     }
 
+    /** The text of a stored message or user, whose client may have escaped characters. */
+    public static String textOf(String stored) {
+        return LogText.decode(Names.toText(stored));
+    }
+
     private static void put(ObjectNode fields, LoggedAction action) {
-        fields.put("type", Names.toText(action.type())).put("user", Names.toText(action.user()));
+        fields.put("type", Names.toText(action.type())).put("user", textOf(action.user()));
         ArrayNode guests = fields.putArray("guests");
         action.guests().forEach(guests::add);
         if (action instanceof LoggedAction.Task task) {

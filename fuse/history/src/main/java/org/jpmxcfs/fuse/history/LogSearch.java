@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.archive.ArchivedLog;
 import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -38,8 +40,8 @@ import org.jpmxcfs.materializer.views.LogLine;
  * database lacks, its table of the newest lines, the journal before those, the table of the base,
  * the archive, and the table of the archive's base. Journal and archive are read through a {@link
  * CheckpointLog} as far as it reaches, and otherwise by segments. A search for the newest lines
- * reads no more parts than it needs. Lines are in the order in which they were recorded; those read
- * from the journal have the uid 0. One thread.
+ * reads no more parts than it needs. Lines are in the order in which they were recorded; those
+ * older than the table have the uid 0. One thread.
  */
 public final class LogSearch implements AutoCloseable {
     /** A line can be in a segment that ended before its time, if its node's clock is ahead. */
@@ -56,6 +58,8 @@ public final class LogSearch implements AutoCloseable {
     private LogLine oldest; // likewise, by its time
     private boolean hasSkippedOlder; // lines that were not needed
     private int hiddenGapCount;
+    private long searchedIndex; // the last entry of the journal that was searched
+    private Optional<Instant> firstLoginTime = Optional.empty();
 
     /** Consecutive lines, which are read together. */
     @FunctionalInterface
@@ -177,13 +181,27 @@ public final class LogSearch implements AutoCloseable {
             if (!hasJournal()) {
                 throw unusable;
             }
-            return segmentsOf(1, lastFinalIndex()); // as while the database is rebuilt
+            searchedIndex = lastFinalIndex();
+            return segmentsOf(1, searchedIndex); // as while the database is rebuilt
         }
         List<Part> parts = new ArrayList<>(List.of(() -> table));
         if (!isFlushed && hasJournal()) {
-            parts.addAll(segmentsOf(storedIndex + 1, lastFinalIndex()));
+            searchedIndex = lastFinalIndex();
+            parts.add(this::unstoredLines);
         }
         return parts;
+    }
+
+    /** The lines that the database lacks, with the uids that they will have there. */
+    private List<LogLine> unstoredLines() throws IOException {
+        List<LogLine> lines = new ArrayList<>();
+        long uid = table.isEmpty() ? 0 : table.get(table.size() - 1).uid();
+        for (EntryRange range : journal().segmentsOf(storedIndex + 1, searchedIndex)) {
+            for (LogLine line : read(() -> linesOf(range))) {
+                lines.add(line.withUid(++uid));
+            }
+        }
+        return lines;
     }
 
     /** The parts before the table. Call {@link #recentParts} first. */
@@ -249,6 +267,10 @@ public final class LogSearch implements AutoCloseable {
     private List<Part> partsBefore(long index) throws IOException {
         List<LogLine> ofBase = read(() -> linesBefore(index, data.base()));
         long end = ofBase.isEmpty() ? index : ofBase.get(0).index();
+        Optional<LogLine> next =
+                Stream.concat(ofBase.stream(), table.stream())
+                        .findFirst()
+                        .filter(line -> line.index() == end);
         List<Part> parts = new ArrayList<>();
         if (archive().isPresent()) {
             OpenArchive archive = archive().orElseThrow();
@@ -261,9 +283,35 @@ public final class LogSearch implements AutoCloseable {
                     sinceIndex() >= archiveStart
                             || archive.records().firstIndexSince(sinceMillis())
                                     > archive.records().firstIndex();
+            if (filter.mayMatchLogins() && archiveStart < end) {
+                parts.add(() -> noteDeletedLogins(end, next));
+            }
+            // After a snapshot, the archive gets its own gap only some time later.
+            if (Math.max(sinceIndex(), archive.entries().lastIndex()) + 1 < end) {
+                next.filter(line -> line.uid() > 1)
+                        .map(line -> ArchivedLog.gapAt(end - 1, line.timeSeconds() * 1_000))
+                        .ifPresent(gap -> parts.add(() -> List.of(gap)));
+            }
         }
         parts.add(() -> ofBase);
         return parts;
+    }
+
+    /**
+     * A part without lines, which a search passes on its way into the archive.
+     *
+     * @param next the line at the index from which on all lines are kept, if that precedes the
+     *     journal
+     */
+    private List<LogLine> noteDeletedLogins(long index, Optional<LogLine> next) throws IOException {
+        long journalMillis = journal().stat().segments().get(0).startedMillis();
+        Instant start =
+                Instant.ofEpochMilli(
+                        next.map(line -> line.timeSeconds() * 1_000).orElse(journalMillis));
+        if (next.filter(line -> line.uid() == 1).isEmpty() && filter.beginsBefore(index, start)) {
+            firstLoginTime = Optional.of(start);
+        }
+        return List.of();
     }
 
     private static List<LogLine> linesBefore(long index, Path database) throws StoreException {
@@ -371,6 +419,16 @@ public final class LogSearch implements AutoCloseable {
     /** The oldest line that the node has kept, if the search went back so far. */
     public Optional<LogLine> firstLine() {
         return Optional.ofNullable(hasSkippedOlder ? null : oldest);
+    }
+
+    /** From when on the node has all logins, if the search went back further and could find one. */
+    public Optional<Instant> firstLoginTime() {
+        return firstLoginTime;
+    }
+
+    /** The last entry that was searched in the journal; 0 if the database sufficed. */
+    public long searchedIndex() {
+        return searchedIndex;
     }
 
     /** The gaps in the searched period that the filter has left out. They may hide matches. */

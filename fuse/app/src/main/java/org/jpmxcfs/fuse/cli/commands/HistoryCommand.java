@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.cli.options.ChangeOptions;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.options.PeriodEnd;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.Pager;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -207,6 +208,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             throw misuse(
                     "--steps shows files: leave out --objects, --setting, --search and --kind");
         }
+        until = PeriodEnd.of(spec, since, until, this::note);
         TreePath treePath = TreePath.of(path);
         HistoryService service = NodeHistory.of(dataDir.withJournalOf(treePath));
         boolean isByFiles = changes.isBySteps(false) || (json.isWanted() && !needsObjects);
@@ -405,6 +407,14 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             parts.add("secrets, comments and files without settings are not searched");
         }
         if (by != null) {
+            ChangeFilter ofAuthor =
+                    new ChangeFilter(
+                            Optional.empty(), Optional.empty(), Optional.of(by), any -> true);
+            ChangeQuery all = ChangeQuery.of(Subject.OfPath.EVERYTHING, ofAuthor).includingQuiet();
+            if (history.newestChanges(all, 1).isEmpty()) {
+                parts.add(
+                        "the history knows no user or program '%s'".formatted(Printable.line(by)));
+            }
             parts.add("changes without a known user are not searched");
         }
         if (!query.withQuiet() && !history.newestChanges(query.includingQuiet(), 1).isEmpty()) {

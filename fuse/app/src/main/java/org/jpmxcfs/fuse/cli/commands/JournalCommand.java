@@ -11,7 +11,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.archive.ArchiveCheck;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
@@ -21,6 +20,7 @@ import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.EntryText;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -150,8 +150,8 @@ public final class JournalCommand extends CommandGroup {
                 if ((entry == null || index % FLUSH_EVERY_ENTRIES == 0) && out().checkError()) {
                     return;
                 }
-                if (entry == null) {
-                    LockSupport.parkNanos(LOOK_AGAIN_AFTER.toNanos());
+                if (entry == null && !Terminal.pause(out(), LOOK_AGAIN_AFTER)) {
+                    return;
                 }
             }
         }

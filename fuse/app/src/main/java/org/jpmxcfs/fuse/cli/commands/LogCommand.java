@@ -1,15 +1,20 @@
 package org.jpmxcfs.fuse.cli.commands;
 
+import static org.jpmxcfs.fuse.history.LogLineJson.textOf;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
@@ -18,6 +23,7 @@ import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.options.PeriodEnd;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
@@ -31,16 +37,18 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.LogLineJson;
 import org.jpmxcfs.fuse.history.LogSearch;
+import org.jpmxcfs.fuse.history.LogWatch;
+import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.LogLine;
-import org.jpmxcfs.transport.ipc.LogText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -63,7 +71,8 @@ import picocli.CommandLine.TypeConversionException;
             "  jpmxcfs log --add='replacing a disk of node2'"
         })
 public final class LogCommand extends PrintingCommand implements ReadingCommand {
-    private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(200);
+    private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final int ERROR = 3;
     private static final int WARNING = 4;
     private static final int NOTICE = 5;
@@ -83,7 +92,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     @Mixin private JsonOption json;
 
     @Option(
-            names = "--since",
+            names = {"-S", "--since"},
             paramLabel = "CHANGE|TIME",
             description =
                     "Only lines after this change or entry, or since this time, "
@@ -91,7 +100,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     private Moment since;
 
     @Option(
-            names = "--until",
+            names = {"-U", "--until"},
             paramLabel = "CHANGE|TIME",
             description = "Only lines up to this change or entry, or until this time.")
     private Moment until;
@@ -106,7 +115,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     private String by;
 
     @Option(
-            names = "--priority",
+            names = {"-p", "--priority"},
             paramLabel = "LEVEL",
             converter = PriorityConverter.class,
             description =
@@ -115,7 +124,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     private Integer priority;
 
     @Option(
-            names = "--grep",
+            names = {"-g", "--grep"},
             paramLabel = "PATTERN",
             description = "Only messages in which this regular expression is found.")
     private Pattern pattern;
@@ -141,7 +150,10 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
 
     private final Terminal terminal = Terminal.ofOutput();
     private final TextTable table = new TextTable(6);
+    private final Set<String> seenNodes = new TreeSet<>(); // of the searched lines
+    private boolean hasSeenAuthor; // that of --by
     private boolean hasPrinted;
+    private String failure = ""; // of the last search for new lines
 
     @Override
     public boolean onlyReads() {
@@ -166,13 +178,20 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         behind.ifPresent(this::note);
         boolean isFlushed = behind.isEmpty() && DataDirLock.mountPoint(data).isPresent();
         boolean mayMatchLogins = guest == null && (priority == null || priority > NOTICE);
+        until = PeriodEnd.of(spec, since, until, this::note);
         LogFilter filter =
-                new LogFilter(
-                        bound(data, since), bound(data, until), content(data), mayMatchLogins);
-        Optional<LogLine> last = printStored(data, filter, isFlushed);
-        while (follow && !out.checkError()) {
-            LockSupport.parkNanos(LOOK_AGAIN_AFTER.toNanos());
-            last = printAfter(last, data, filter);
+                new LogFilter(bound(data, since), end(data), content(data), mayMatchLogins);
+        if (!follow) {
+            printStored(data, filter, isFlushed);
+            return;
+        }
+        try (LogWatch watch = new LogWatch(data)) {
+            Optional<LogLine> last = printStored(data, filter, false);
+            while (Terminal.pause(out, LOOK_AGAIN_AFTER)) {
+                if (watch.hasNews()) {
+                    last = printAfter(last, data, filter, watch);
+                }
+            }
         }
     }
 
@@ -210,6 +229,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
             }
             progress.clear();
             noteReach(search, filter);
+            noteUnknownNames();
             noteOmissions(search);
             return search.lastLine();
         }
@@ -217,34 +237,37 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
 
     /** Prints what was recorded after a line, and returns the line that was recorded last. */
     private Optional<LogLine> printAfter(
-            Optional<LogLine> last, DataDirectory data, LogFilter filter) {
-        catchUp(data);
-        if (Files.notExists(data.database())) {
-            return last; // the next start rebuilds it
-        }
+            Optional<LogLine> last, DataDirectory data, LogFilter filter, LogWatch watch) {
         long lastIndex = last.map(LogLine::index).orElse(0L);
         try {
-            Optional<LogLine> now = printAll(data, filter.after(lastIndex));
+            Optional<LogLine> now = printAll(data, filter.after(lastIndex), watch);
+            failure = "";
             if (now.isEmpty() || now.get().index() >= lastIndex) {
                 return now.or(() -> last);
             }
-            // A newer line with a lower index is of another journal; an older one, of a database
-            // that is still catching up.
+            // A newer line with a lower index is of another journal.
             long lastSeconds = last.orElseThrow().timeSeconds();
             if (now.get().timeSeconds() <= lastSeconds) {
                 return last;
             }
             Moment later = Moment.at(Instant.ofEpochSecond(lastSeconds + 1));
-            return printAll(data, filter.from(later));
-        } catch (IOException replacedMeanwhile) {
+            return printAll(data, filter.from(later), watch);
+        } catch (IOException e) {
+            if (!FailureText.of(e).equals(failure)) {
+                failure = FailureText.of(e);
+                note("new lines cannot be read, trying again: " + failure);
+            }
+            Terminal.pause(out, RETRY_AFTER);
             return last;
         }
     }
 
-    private Optional<LogLine> printAll(DataDirectory data, LogFilter filter) throws IOException {
+    private Optional<LogLine> printAll(DataDirectory data, LogFilter filter, LogWatch watch)
+            throws IOException {
         try (LogSearch search = new LogSearch(data, filter, ProgressListener.NONE)) {
-            search.forEach(true, this::print);
+            search.forEach(false, this::print);
             noteOmissions(search);
+            watch.searchedUpTo(search.searchedIndex());
             return search.lastLine();
         }
     }
@@ -263,7 +286,28 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         }
     }
 
+    /** A mistyped name must not look like a quiet node or user. */
+    private void noteUnknownNames() {
+        if (hasPrinted || seenNodes.isEmpty()) {
+            return;
+        }
+        if (node != null && !seenNodes.contains(node)) {
+            note(
+                    Printable.line(
+                            "no line of this period is of the node '%s'; they are of %s"
+                                    .formatted(node, String.join(", ", seenNodes))));
+        }
+        if (by != null && !hasSeenAuthor) {
+            note(
+                    Printable.line(
+                            "no line of this period is of a user or program '%s'".formatted(by)));
+        }
+    }
+
     private void noteOmissions(LogSearch search) {
+        search.firstLoginTime()
+                .ifPresent(
+                        time -> note("successful logins are kept only since " + Facts.time(time)));
         if (search.hiddenGapCount() > 0) {
             note(
                     "the cluster log has %s in this period, so lines may be missing; see --by=%s"
@@ -293,13 +337,28 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         return NodeHistory.read(data, reading(), history -> history.bound(Optional.of(moment)));
     }
 
+    /** Scripts give a large number for "no limit", but it may also be meant as a time. */
+    private Optional<Moment> end(DataDirectory data) throws IOException {
+        try {
+            return bound(data, until);
+        } catch (BeyondHistoryException beyond) {
+            note("--until sets no limit: " + beyond.getMessage());
+            return Optional.empty();
+        }
+    }
+
     private Predicate<LogLine> content(DataDirectory data) throws IOException {
+        Predicate<LogLine> isBy = by == null ? line -> true : LogFilter.by(by);
         Predicate<LogLine> wanted =
-                line ->
-                        (priority == null || line.priority() <= priority)
-                                && (node == null || Names.toText(line.node()).equals(node))
-                                && (pattern == null || pattern.matcher(textOf(line.text())).find());
-        wanted = by == null ? wanted : wanted.and(LogFilter.by(by));
+                line -> {
+                    String ofLine = Names.toText(line.node());
+                    seenNodes.add(ofLine);
+                    hasSeenAuthor = hasSeenAuthor || isBy.test(line);
+                    return (priority == null || line.priority() <= priority)
+                            && (node == null || ofLine.equals(node))
+                            && (pattern == null || pattern.matcher(textOf(line.text())).find())
+                            && isBy.test(line);
+                };
         return guest == null ? wanted : wanted.and(ofGuest(data));
     }
 
@@ -344,10 +403,6 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         return Instant.ofEpochSecond(line.timeSeconds());
     }
 
-    private static String textOf(String stored) {
-        return LogText.decode(Names.toText(stored));
-    }
-
     private String urgency(int priority) {
         String word = LogLine.PRIORITIES.get(priority);
         if (priority <= ERROR) {
@@ -359,9 +414,31 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     static final class PriorityConverter implements ITypeConverter<Integer> {
         private static final List<String> NAMES = LogLine.PRIORITIES;
 
+        /** The spellings of other loggers. */
+        private static final Map<String, String> SYNONYMS =
+                Map.of(
+                        "emergency",
+                        "emerg",
+                        "panic",
+                        "emerg",
+                        "critical",
+                        "crit",
+                        "error",
+                        "err",
+                        "warn",
+                        "warning",
+                        "information",
+                        "info",
+                        "informational",
+                        "info");
+
         @Override
         public Integer convert(String word) {
-            int level = word.matches("[0-7]") ? Integer.parseInt(word) : NAMES.indexOf(word);
+            String name = word.toLowerCase(Locale.ROOT);
+            int level =
+                    name.matches("[0-7]")
+                            ? Integer.parseInt(name)
+                            : NAMES.indexOf(SYNONYMS.getOrDefault(name, name));
             if (level < 0) {
                 throw new TypeConversionException(
                         "give one of %s, not '%s'".formatted(String.join(", ", NAMES), word));

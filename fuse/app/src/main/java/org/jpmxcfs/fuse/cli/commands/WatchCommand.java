@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,6 +25,7 @@ import org.jpmxcfs.fuse.cli.text.ChangeOutput;
 import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.PathChangeJson;
@@ -175,8 +175,8 @@ public final class WatchCommand extends PrintingCommand {
                     steps.forEach(step -> output.add(step, follower.nodes()));
                     output.print();
                 }
-                if (follower.isAtEnd() && shouldGoOn()) {
-                    LockSupport.parkNanos(LOOK_AGAIN_AFTER.toNanos());
+                if (follower.isAtEnd() && !Terminal.pause(out, LOOK_AGAIN_AFTER)) {
+                    return;
                 }
             }
         }
@@ -222,8 +222,8 @@ public final class WatchCommand extends PrintingCommand {
                 if (!changes.isEmpty()) {
                     changes.forEach(output::add);
                     output.finish();
-                } else if (batch.deliveries().isEmpty()) {
-                    LockSupport.parkNanos(POLL_VIEW_AFTER.toNanos());
+                } else if (batch.deliveries().isEmpty() && !Terminal.pause(out, POLL_VIEW_AFTER)) {
+                    return;
                 }
             }
         }

@@ -4,12 +4,15 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
+import org.jpmxcfs.fuse.machine.libc.Libc;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
@@ -61,6 +64,16 @@ public record Terminal(boolean hasColours) {
         } catch (IOException unknown) {
             return false;
         }
+    }
+
+    /**
+     * Pauses a command that follows something. Returns false once its output has no reader, as
+     * after {@code | grep -m1}; a write would notice that only with the next line.
+     */
+    public static boolean pause(PrintWriter out, Duration time) {
+        return !out.checkError()
+                && !Thread.currentThread().isInterrupted()
+                && !Libc.awaitHangUp(OUTPUT, (int) time.toMillis());
     }
 
     /** The width of the terminal that gets the output; without one there is no limit. */

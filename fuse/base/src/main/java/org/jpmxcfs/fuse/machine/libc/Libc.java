@@ -97,6 +97,8 @@ public final class Libc {
         @ssize_t
         long read(int descriptor, Pointer buffer, long count);
 
+        int poll(int[] descriptors, long count, int timeoutMillis);
+
         int fanotify_init(int flags, int eventFlags);
 
         int fanotify_mark(int descriptor, int flags, long mask, int directory, String path);
@@ -376,6 +378,12 @@ public final class Libc {
     /** Lets no program inherit a descriptor that this process has inherited. */
     public static void keepFromChildren(int descriptor) {
         FUNCTIONS.fcntl(descriptor, F_SETFD, FD_CLOEXEC);
+    }
+
+    /** Waits until a pipe or socket has lost its reader, or a time has passed; returns which. */
+    public static boolean awaitHangUp(int descriptor, int timeoutMillis) {
+        int[] request = {descriptor, 0}; // struct pollfd: without events, only errors are reported
+        return FUNCTIONS.poll(request, 1, timeoutMillis) > 0;
     }
 
     /** Closes a descriptor, which releases its lock. */

@@ -8,7 +8,12 @@ public final class BeyondHistoryException extends UserException {
 
     BeyondHistoryException(long number, long lastIndex) {
         super(
-                "%d is taken for the number of a change, and the history ends at %d; write a time as @%1$d (seconds since 1970), 2026-11-22 or 09:00"
-                        .formatted(number, lastIndex));
+                "%d is taken for the number of a change, and the history ends at %d; write a time as %s2026-11-22 or 09:00"
+                        .formatted(
+                                number,
+                                lastIndex,
+                                Long.toString(number).length() == 10
+                                        ? "@" + number + " (seconds since 1970), "
+                                        : ""));
     }
 }

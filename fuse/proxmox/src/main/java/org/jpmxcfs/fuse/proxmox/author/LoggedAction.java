@@ -149,14 +149,14 @@ public sealed interface LoggedAction {
     /**
      * A request that a worker announces, such as {@code update VM 100: -cores 4}.
      *
-     * @param type {@code update}, {@code snapshot}, {@code delete snapshot} or {@code rollback
-     *     snapshot}
+     * @param type {@code update}, {@code move disk}, {@code move volume}, {@code snapshot}, {@code
+     *     delete snapshot} or {@code rollback snapshot}
      */
     record GuestRequest(String type, long guest, String user) implements LoggedAction {
         private static final Pattern FORM =
                 Pattern.compile(
-                        "(update|(?:delete |rollback )?snapshot) (?:VM|LXC|container)"
-                                + " ([0-9]{1,10}):");
+                        "(update|move disk|move volume|(?:delete |rollback )?snapshot)"
+                                + " (?:VM|CT|LXC|container) ([0-9]{1,10}):");
 
         private static Optional<LoggedAction> parse(String user, String text) {
             Matcher form = FORM.matcher(text);
