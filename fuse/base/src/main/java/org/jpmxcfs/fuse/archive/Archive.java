@@ -105,10 +105,10 @@ public final class Archive implements AutoCloseable {
     private final Materializer materializer;
     private final Predicate<Mutation.LogMessage> isRoutine;
     private final RedactionIds redactionIds;
-    private final Consumer<String> losses;
     private final HistoryIndexer indexer;
     private final TreeKeeper trees;
     private final CheckNote checkNote;
+    private volatile Consumer<String> losses = LOG::warn;
     private volatile Optional<State> state = Optional.empty();
     private volatile String failure = "";
     private volatile List<Path> damagedFiles = List.of();
@@ -125,15 +125,13 @@ public final class Archive implements AutoCloseable {
      * Opens nothing yet.
      *
      * @param isRoutine the log lines that are not archived
-     * @param losses gets a sentence about each file that had to be set aside
      */
     public Archive(
             Path journalBase,
             ChronicleJournal journal,
             Materializer materializer,
             Predicate<Mutation.LogMessage> isRoutine,
-            RedactionIds redactionIds,
-            Consumer<String> losses) {
+            RedactionIds redactionIds) {
         JournalConfig ofJournal = journal.config();
         this.files = new ArchiveFiles(ofJournal.directory());
         this.journalBase = journalBase;
@@ -145,10 +143,15 @@ public final class Archive implements AutoCloseable {
         this.materializer = materializer;
         this.isRoutine = isRoutine;
         this.redactionIds = redactionIds;
-        this.losses = losses;
         this.indexer = files.indexer();
         this.trees = new TreeKeeper(files);
         this.checkNote = new CheckNote(files);
+    }
+
+    /** Passes on a sentence about each file that had to be set aside, instead of logging it. */
+    public Archive reportingTo(Consumer<String> receiver) {
+        losses = receiver;
+        return this;
     }
 
     /** Empty if there is no archive, and before the first {@link #load}. */

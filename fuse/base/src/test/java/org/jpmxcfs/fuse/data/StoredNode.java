@@ -78,12 +78,12 @@ public final class StoredNode implements AutoCloseable {
     public static Archive archiveOf(
             DataDirectory data, ChronicleJournal journal, Materializer materializer) {
         return new Archive(
-                data.base(),
-                journal,
-                materializer,
-                line -> line.tag().equals("login"),
-                () -> RedactedEntries.of(data).ids(),
-                text -> LossNote.report(data, text, Instant.now()));
+                        data.base(),
+                        journal,
+                        materializer,
+                        line -> line.tag().equals("login"),
+                        () -> RedactedEntries.of(data).ids())
+                .reportingTo(text -> LossNote.report(data, text, Instant.now()));
     }
 
     public static StoredNode open(Path dataDir) throws IOException {

@@ -188,12 +188,15 @@ final class NodeStorage extends NodePart {
         archive =
                 started(
                         new Archive(
-                                config.data().base(),
-                                journal,
-                                materializer,
-                                NodeStorage::isLogin,
-                                () -> RedactedEntries.of(config.data()).ids(),
-                                text -> LossNote.report(config.data(), text, Instant.now())));
+                                        config.data().base(),
+                                        journal,
+                                        materializer,
+                                        NodeStorage::isLogin,
+                                        () -> RedactedEntries.of(config.data()).ids())
+                                .reportingTo(
+                                        text ->
+                                                LossNote.report(
+                                                        config.data(), text, Instant.now())));
         materializer.beforeInstall(archive::catchUp);
         audit =
                 started(
