@@ -227,7 +227,7 @@ final class DamagedHistory {
         Harm harm =
                 disk.isPresent() && random.nextBoolean()
                         ? Harm.ROT
-                        : Harm.values()[random.nextInt(Harm.ROT.ordinal())];
+                        : List.of(Harm.FLIP, Harm.TRUNCATE, Harm.REMOVE).get(random.nextInt(3));
         byte[] bytes = Files.readAllBytes(file);
         int at = random.nextInt(bytes.length);
         // SQLite has no checksums, and unlike a base these have none of ours.

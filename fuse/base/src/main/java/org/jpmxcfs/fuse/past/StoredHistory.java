@@ -168,7 +168,7 @@ public final class StoredHistory implements AutoCloseable {
 
     /** Whether changes before the {@link #timeline} were recorded, and have been deleted. */
     public boolean hasDeletedHistory() throws IOException {
-        return archive != null && archive.timeline().baseIndex() == timeline.baseIndex()
+        return (archive != null && archive.timeline().baseIndex() == timeline.baseIndex())
                 ? archive.hasDeletedHistory()
                 : journal.hasDroppedEntries() || timeline.isBaseAdvanced();
     }
