@@ -532,13 +532,12 @@ public final class ChronicleJournal implements Journal {
     /** Replaces the files of ended segments, as {@link JournalFiles#fill} does. */
     @FunctionalInterface
     public interface SegmentRepair {
-        /** Returns the dated names of the former files. */
-        List<Path> run() throws IOException;
+        void run() throws IOException;
     }
 
     /** Runs a repair, beside which no segment is compressed, rewritten or deleted. */
-    public List<Path> repairEnded(SegmentRepair repair) throws IOException {
-        return segments.repair(repair);
+    public void repairEnded(SegmentRepair repair) throws IOException {
+        segments.repair(repair);
     }
 
     /** Index of the first entry that may have been appended at a time or later. */

@@ -327,11 +327,11 @@ final class SegmentStore implements SegmentReader.Source {
     // --- restoring ------------------------------------------------------------------------------
 
     /** See {@link ChronicleJournal#repairEnded}. */
-    List<Path> repair(ChronicleJournal.SegmentRepair repair) throws IOException {
+    void repair(ChronicleJournal.SegmentRepair repair) throws IOException {
         synchronized (compressing) {
             synchronized (files) {
                 try {
-                    return repair.run();
+                    repair.run();
                 } finally {
                     compressedSizes.clear();
                     compressedNumber = 0;

@@ -136,29 +136,23 @@ final class LiveRepair {
         if (!replaced.isEmpty()) {
             withholdUpTo(replaced.get(replaced.size() - 1).last());
         }
-        List<Path> kept;
         materializer.baseLock().lock();
         try {
-            kept =
-                    journal.repairEnded(
-                            () -> {
-                                if (journal.firstIndex() != firstIndex) {
-                                    throw new IOException("old entries were deleted meanwhile");
-                                }
-                                indexing.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
-                                return files.fill(
-                                        gaps,
-                                        replaced,
-                                        Bridge.substitutes(bridges),
-                                        clock.instant());
-                            });
+            journal.repairEnded(
+                    () -> {
+                        if (journal.firstIndex() != firstIndex) {
+                            throw new IOException("old entries were deleted meanwhile");
+                        }
+                        indexing.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
+                        files.fill(gaps, replaced, Bridge.substitutes(bridges), clock.instant());
+                    });
         } finally {
             materializer.baseLock().unlock();
         }
         if (!bridges.isEmpty()) {
             DerivedDatabase.discard(data.view()); // it may have changes that a bridge has replaced
         }
-        LossNote.report(data, describe(bridges, kept), clock.instant());
+        LossNote.report(data, describe(gaps, bridges), clock.instant());
     }
 
     private void requireEnded(JournalFiles files, List<Gap> gaps, List<EntryRange> replaced)
@@ -199,15 +193,20 @@ final class LiveRepair {
         }
     }
 
-    private static String describe(List<Bridge> bridges, List<Path> kept) {
+    private static String describe(List<Gap> gaps, List<Bridge> bridges) {
         String lost =
                 bridges.stream()
                         .filter(Bridge::isLoss)
                         .map(bridge -> bridge.entries().text())
                         .collect(Collectors.joining(" and "));
-        return "the journal was damaged, and has been repaired; %s, and the former files are kept as %s"
+        String files =
+                gaps.stream()
+                        .map(gap -> gap.file().toString())
+                        .distinct()
+                        .collect(Collectors.joining(", "));
+        return "there was damage in %s, which has been repaired; %s, and the former files are kept as *.damaged-DATE"
                 .formatted(
-                        lost.isEmpty() ? "no change is lost" : "the history has a gap at " + lost,
-                        kept.stream().map(Path::toString).collect(Collectors.joining(", ")));
+                        files,
+                        lost.isEmpty() ? "no change is lost" : "the history has a gap at " + lost);
     }
 }
