@@ -67,6 +67,21 @@ class RecoveryPropertyTest {
         }
     }
 
+    /** Damage after a member's outline, in its {@code node.json}, and in its oldest segment. */
+    @Test
+    @NeedsRoot
+    void shouldRecoverTheMembersThatOnceFailed() throws IOException {
+        try (RottenDisk disk = RottenDisk.in(temp)) {
+            NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
+            for (long seed : List.of(1_136L, 1_082L, 1_397L)) {
+                Path directory = disk.path().resolve(Long.toString(seed));
+                RecoveryCase member = new RecoveryCase(seed, directory, origins, Optional.of(disk));
+
+                assertFalse(member.run().containsValue(false), member::transcript);
+            }
+        }
+    }
+
     private void judgeSeeds(int count, Optional<RottenDisk> disk) throws IOException {
         // given
         long first = Long.getLong("recovery.first", TestSeed.get() % 1_000_000);

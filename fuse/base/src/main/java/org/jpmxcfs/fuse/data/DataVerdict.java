@@ -66,7 +66,9 @@ record DataVerdict(
                                                 found,
                                                 member,
                                                 fits(found, member, open, end),
-                                                isLoss))
+                                                isLoss,
+                                                cut.filter(gap -> isWholeJournal(gap, journal))
+                                                        .isEmpty()))
                         .orElseGet(() -> alone(found, end, isLoss));
         OptionalLong served = servedIndex(found, action, end);
         // A member gets from the others what it lacks.
@@ -91,6 +93,11 @@ record DataVerdict(
     private static JournalVerdict judge(Gap gap, DataFacts found) {
         return JournalVerdict.of(
                 gap, found.coveredIndex().orElse(0), found.evidence().syncedIndex());
+    }
+
+    /** Whether a cut at this gap leaves no segment. */
+    private static boolean isWholeJournal(Gap gap, JournalInventory journal) {
+        return gap.offset() == 0 && gap.first() <= journal.firstIndex();
     }
 
     private static long newestSeen(JournalInventory journal) {
@@ -120,10 +127,14 @@ record DataVerdict(
 
     /** A member must have the same entries as the others, so it never imports a tree. */
     private static Action ofMember(
-            DataFacts found, RaftMember member, boolean fits, boolean isLoss) {
+            DataFacts found,
+            RaftMember member,
+            boolean fits,
+            boolean isLoss,
+            boolean keepsSegment) {
         boolean isUsable = found.database() == DatabaseVerdict.USABLE;
         // The cut keeps it from voting until the others have sent those entries again.
-        if (fits && (!isLoss || member.canRejoin())) {
+        if (fits && (!isLoss || (member.canRejoin() && keepsSegment))) {
             return isUsable ? Action.CONTINUE : Action.REBUILD;
         }
         if (!isUsable && member.canRejoin()) {
