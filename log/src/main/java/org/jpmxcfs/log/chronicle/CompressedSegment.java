@@ -311,8 +311,8 @@ final class CompressedSegment implements SegmentBytes {
     }
 
     @Override
-    public boolean hasBadBlock() {
-        return file.hasBadBlock();
+    public boolean hasBadBlockFrom(long position) {
+        return file.hasBadBlockFrom(0); // the file has other positions, and is never open-ended
     }
 
     private int countOf(Predicate<Block> isBefore) {

@@ -19,8 +19,8 @@ interface SegmentBytes extends Closeable {
     /** Where a document begins that is at or before that of an entry, as near as is known. */
     long documentBefore(long index) throws IOException;
 
-    /** Whether a read has met a block that the disk cannot read. */
-    boolean hasBadBlock();
+    /** Whether a read has met a block that the disk cannot read, at a position or after it. */
+    boolean hasBadBlockFrom(long position);
 
     /** Opens a segment by its name while it is not compressed. */
     static SegmentBytes open(Path segment) throws IOException {
@@ -91,8 +91,8 @@ interface SegmentBytes extends Closeable {
         }
 
         @Override
-        public boolean hasBadBlock() {
-            return !badPages.isEmpty();
+        public boolean hasBadBlockFrom(long position) {
+            return badPages.stream().anyMatch(page -> page >= position / PAGE_BYTES);
         }
 
         @Override

@@ -270,7 +270,7 @@ final class SegmentScan implements AutoCloseable {
                         ? new Found(End.BROKEN, recordEnd, newestIndexAfter(recordEnd))
                         : endAtOffset();
         boolean isCutShort = found.damage().isPresent() || isAtFileEnd;
-        return isCutShort && bytes.hasBadBlock()
+        return isCutShort && bytes.hasBadBlockFrom(recordEnd)
                 ? new Found(End.BAD_BLOCK, found.offset(), found.newestIndexAfter())
                 : found;
     }

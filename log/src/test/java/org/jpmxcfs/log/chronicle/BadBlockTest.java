@@ -27,7 +27,7 @@ class BadBlockTest {
 
     @Test
     @NeedsRoot
-    void shouldNotTakeABadLastBlockForTheEndOfTheJournal() throws IOException {
+    void shouldTellABadLastBlockFromTheEndOfTheJournal() throws IOException {
         try (RottenDisk disk = RottenDisk.in(temp)) {
             Path directory = disk.path().resolve("journal");
             try (ChronicleJournal journal = open(directory)) {
@@ -36,12 +36,10 @@ class BadBlockTest {
             Path segment = JournalDirectory.list(directory).get(0);
             long size = Files.size(segment);
             disk.rot(segment, size / 2 + 8_000);
+            assertEquals(List.of(false), gapsIn(directory).stream().map(Gap::isOpenEnded).toList());
             disk.rot(segment, size - 1);
 
-            List<Gap> gaps =
-                    JournalFiles.in(directory, List.of())
-                            .check(JournalConfig.of(directory, "boot-2"), 0, index -> {})
-                            .gaps();
+            List<Gap> gaps = gapsIn(directory);
 
             assertEquals(List.of(false, true), gaps.stream().map(Gap::isOpenEnded).toList());
             for (Gap gap : gaps) {
@@ -83,6 +81,12 @@ class BadBlockTest {
         } finally {
             assertTrue(run("umount --lazy disk"));
         }
+    }
+
+    private static List<Gap> gapsIn(Path directory) throws JournalException {
+        return JournalFiles.in(directory, List.of())
+                .check(JournalConfig.of(directory, "boot-2"), 0, index -> {})
+                .gaps();
     }
 
     private static Optional<String> readAfterFailures(Path file, int count) throws IOException {
