@@ -373,16 +373,21 @@ public final class Retention implements AutoCloseable {
     /** Checks the archive, and stores its whole trees, as far as either is due. */
     private void protectArchive() {
         replayPartNanos = System.nanoTime();
-        if (hasDerivedSpace()) {
-            archive.check(clock.instant(), this::shouldStopReplay);
+        if (hasDerivedSpace() && !hasSegmentBegun()) {
+            archive.check(clock.instant(), this::shouldPostpone);
         }
         storeTrees();
     }
 
     private void storeTrees() {
-        if (hasDerivedSpace()) {
-            archive.storeTrees(this::shouldStopReplay);
+        if (hasDerivedSpace() && !hasSegmentBegun()) {
+            archive.storeTrees(this::shouldPostpone);
         }
+    }
+
+    /** Work that can wait must not let a journal that grows fast pass its limit. */
+    private boolean shouldPostpone() {
+        return hasSegmentBegun() || shouldStopReplay();
     }
 
     /** Makes a part of the history's index if one is due; returns whether another may be. */
