@@ -357,7 +357,7 @@ class HistoryCommandTest {
         assertEquals(edit, run("history", "--since=7", "--until=8").out());
         assertEquals(edit, run("history", ON_A, "--since=7", "--until=2024-11-22T15:08:30Z").out());
         assertEquals(
-                "jpmxcfs: no such change; changes without a known user are not searched\n",
+                "jpmxcfs: no such change; the history knows no user or program 'emacs'; changes without a known user are not searched\n",
                 run("history", "--by=emacs").err());
     }
 

@@ -353,6 +353,7 @@ class LogCommandTest {
             long base = node.lastIndex();
             node.journal.endSegment();
             log("after");
+            node.materializer.flush();
             node.dropJournalUpTo(base);
             assertTrue(watch.hasNews());
             assertEquals(

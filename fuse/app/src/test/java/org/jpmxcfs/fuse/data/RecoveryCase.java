@@ -211,9 +211,15 @@ final class RecoveryCase {
         }
         expect(RecoveryProperty.ONE_DAMAGED_FILE_KEEPS_THE_MOUNT, true);
         if (!isSegment || (!isMember && harm.action() == Action.ROT)) {
+            // If a block has taken all entries after the database's, waiting would save nothing.
+            boolean isAdmitted =
+                    isSegment
+                            && layout.mayHaveNewest(harm, life.writtenIndex())
+                            && start.text()
+                                    .contains("it is not known whether later changes existed");
             expect(
                     RecoveryProperty.ONE_DAMAGED_FILE_KEEPS_THE_TREE,
-                    isNewest(start) || mayBeEdited());
+                    isNewest(start) || mayBeEdited() || isAdmitted);
         } else if (isMember && harm.action() == Action.ROT && !isNewest(start)) {
             expect(
                     RecoveryProperty.MEMBER_DOUBTS_WHAT_IT_HAS_LOST,
