@@ -18,11 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +51,11 @@ class FamiliarIT {
 
         // when: the next one does not get as far as mounting
         CommandRun refused;
-        int lock = Libc.lock(daemon.data(".pmxcfs.lockfile").toString()).getAsInt();
+        // The lock lasts until the last thread of the killed process has closed its files.
+        String lockFile = daemon.data(".pmxcfs.lockfile").toString();
+        int lock =
+                Polling.until(CommandRun.LIMIT, () -> Libc.lock(lockFile), OptionalInt::isPresent)
+                        .orElseThrow();
         try {
             refused = daemon.tryStart();
         } finally {
