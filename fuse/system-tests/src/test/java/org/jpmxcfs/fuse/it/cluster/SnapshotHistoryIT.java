@@ -48,6 +48,9 @@ class SnapshotHistoryIT {
             assertTrue(history(away).contains("vzdump.conf"), history(away));
             assertTrue(history(present).contains("keyboard de -> fr"), history(present));
             assertFalse(history(present).contains("not recorded"), history(present));
+            Until.holds(
+                    "the member has begun its hash chain",
+                    () -> Files.exists(away.daemon().data("journal", ".audit", "chain")));
             run(away, "audit", "verify");
         }
     }
