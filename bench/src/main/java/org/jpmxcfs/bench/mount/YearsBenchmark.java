@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import picocli.CommandLine;
@@ -108,6 +109,10 @@ public final class YearsBenchmark implements Callable<Integer> {
                 measureAnswers();
                 measureLog();
             }
+            List<WholeTree> trees = WholeTree.listIn(data.archive().trees());
+            printSize(
+                    trees.size() + " whole trees",
+                    trees.stream().mapToLong(WholeTree::diskBytes).sum());
             printSize("view and bounds", bytesOf(data.view()) + bytesOf(data.changeBounds()));
         }
         return 0;
