@@ -73,7 +73,7 @@ class RecoveryPropertyTest {
     void shouldRecoverTheMembersThatOnceFailed() throws IOException {
         try (RottenDisk disk = RottenDisk.in(temp)) {
             NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
-            for (long seed : List.of(1_136L, 1_082L, 1_397L)) {
+            for (long seed : List.of(1_136L, 1_082L, 1_397L, 2_114L)) {
                 Path directory = disk.path().resolve(Long.toString(seed));
                 RecoveryCase member = new RecoveryCase(seed, directory, origins, Optional.of(disk));
 

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -58,6 +59,7 @@ public record NodeRecord(
                     .build();
 
     public NodeRecord {
+        Objects.requireNonNull(state, "it has no state");
         moves = moves == null ? List.of() : List.copyOf(moves);
     }
 
