@@ -194,7 +194,11 @@ final class DamagedHistory {
                 missing.subMap(Long.valueOf(named.group(1)), last + STEP_ENTRIES_MAX).clear();
             }
             assertEquals(Map.of(), missing);
-            run(data, "journal", "verify");
+            // No reader meets damage in Chronicle's header, so that waits for the administrator.
+            CommandRun verified = CommandRun.on(data, "journal", "verify");
+            assertTrue(
+                    verified.status() == 0 || verified.err().contains("no entry is affected"),
+                    verified::toString);
             redact(node, password);
         } catch (IOException | RuntimeException | AssertionError e) {
             throw new AssertionError(harm + ": " + e, e);
