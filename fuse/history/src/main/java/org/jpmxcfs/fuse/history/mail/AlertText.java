@@ -1,19 +1,5 @@
 package org.jpmxcfs.fuse.history.mail;
 
-import java.io.IOException;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -31,6 +17,21 @@ import org.jpmxcfs.materializer.history.LateAuthor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 /** The text of one alert: gaps, and the objects that have one of the wanted marks. */
 final class AlertText {
     private static final Logger LOG = LoggerFactory.getLogger(AlertText.class);
@@ -47,9 +48,9 @@ final class AlertText {
     private final ChangeLines changeLines;
     private final Map<ChangeMark, Long> changeCounts = new EnumMap<>(ChangeMark.class);
     private final List<String> gaps = new ArrayList<>();
-    private final Map<Long, Integer> differingCounts = new HashMap<>(); // by a gap's first entry
     private long unrecordedSeconds; // of the gaps that a takeover has ended
     private int harmlessGapCount; // those after which no setting differs
+    private boolean hasGapWithDifference;
     private boolean hasLogGap;
 
     AlertText(String node, Set<ChangeMark> wanted, ZoneId zone) {
@@ -74,7 +75,7 @@ final class AlertText {
         for (Subscription.Delivery delivery : batch.deliveries()) {
             Change change = delivery.change();
             if (change.head().takeover().isPresent()) {
-                addTakeover(change, history.gaps());
+                addTakeover(change, history);
             } else {
                 add(change);
             }
@@ -89,35 +90,56 @@ final class AlertText {
     }
 
     /** Only the very first takeover is the first state: a later one may extend the same gap. */
-    private void addTakeover(Change change, List<Coverage.Gap> recorded) {
-        ChangeHead head = change.head();
+    private void addTakeover(Change change, HistoryReader history) throws IOException {
+        long number = change.head().number();
         Optional<Coverage.Gap> gap =
-                recorded.stream().filter(one -> one.has(head.number())).findFirst();
-        if (gap.filter(one -> one.isStart() && one.firstIndex() == head.number()).isEmpty()) {
-            gap.ifPresent(one -> addPartOfGap(one, change));
-            add(change);
-        }
-    }
-
-    /** A gap ends with one takeover for each known author, and has its line with the last one. */
-    private void addPartOfGap(Coverage.Gap gap, Change takeover) {
-        int count = (int) takeover.objects().stream().filter(it -> !it.isRoutine()).count();
-        int differingCount = differingCounts.merge(gap.firstIndex(), count, Integer::sum);
-        if (gap.lastIndex() != takeover.head().number()) {
+                history.gaps().stream().filter(one -> one.has(number)).findFirst();
+        if (gap.filter(one -> one.isStart() && one.firstIndex() == number).isPresent()) {
             return;
         }
+        // A gap ends with one takeover for each known author, and has its line with the last one.
+        if (gap.isPresent() && gap.get().lastIndex() == number) {
+            addGap(gap.get(), change, differingObjects(gap.get(), history));
+        }
+        add(change);
+    }
+
+    /** Reads all takeovers of a gap, since an earlier mail may have had some of them. */
+    private static Set<String> differingObjects(Coverage.Gap gap, HistoryReader history)
+            throws IOException {
+        Set<String> labels = new LinkedHashSet<>();
+        long after = gap.isStart() ? gap.firstIndex() : gap.firstIndex() - 1;
+        history.view()
+                .forEachBetween(
+                        after,
+                        gap.lastIndex(),
+                        false,
+                        takeover ->
+                                takeover.objects().stream()
+                                        .filter(object -> !object.isRoutine())
+                                        .forEach(object -> labels.add(object.label())));
+        return labels;
+    }
+
+    private void addGap(Coverage.Gap gap, Change takeover, Set<String> differing) {
         long seconds = gap.isStart() ? 0 : Math.max(1, (gap.toMillis() - gap.fromMillis()) / 1_000);
         unrecordedSeconds += seconds;
-        harmlessGapCount += differingCount == 0 ? 1 : 0;
+        harmlessGapCount += differing.isEmpty() ? 1 : 0;
+        hasGapWithDifference |= !differing.isEmpty();
         gaps.add(
                 "%s%s: %s; %s"
                         .formatted(
                                 gap.words(zone),
                                 seconds == 0 ? "" : " (" + DurationText.format(seconds) + ")",
                                 Printable.line(takeover.head().takeover().orElseThrow()),
-                                differingCount == 0
+                                differing.isEmpty()
                                         ? NO_DIFFERENCE
-                                        : "it changed " + Plural.of(differingCount, "object")));
+                                        : "it changed %s: %s"
+                                                .formatted(
+                                                        Plural.of(differing.size(), "object"),
+                                                        Printable.line(
+                                                                ChangeLines.firstNames(
+                                                                        differing)))));
     }
 
     /** A change on which the code fails is a gap, so that it blocks no later alert. */
@@ -229,7 +251,7 @@ final class AlertText {
             lines.add("");
         }
         String place = "On " + Printable.line(node);
-        if (!changeCounts.isEmpty() || differingCounts.values().stream().anyMatch(n -> n > 0)) {
+        if (!changeCounts.isEmpty() || hasGapWithDifference) {
             lines.add(place + ", 'jpmxcfs history -p' shows the differences.");
         }
         if (hasLogGap) {

@@ -1,5 +1,13 @@
 package org.jpmxcfs.fuse.history.mail;
 
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,13 +18,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeHead;
-import org.jpmxcfs.fuse.history.change.ChangeWords;
-import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
-import org.jpmxcfs.fuse.history.change.ChangedObject;
-import org.jpmxcfs.fuse.history.view.Coverage;
-import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 
 /**
  * The changes in a mail. Repeats by one author become one line with a count, so that a busy script
@@ -64,15 +65,13 @@ final class ChangeLines {
             if (count <= listedMax) {
                 return rows;
             }
-            String named = objects.stream().limit(OBJECTS_MAX).collect(Collectors.joining(", "));
             String text =
-                    "%s  (%d such changes until %s: %s%s)"
+                    "%s  (%d such changes until %s: %s)"
                             .formatted(
                                     rows.get(0).text(),
                                     count,
                                     time.apply(lastMillis),
-                                    named,
-                                    objects.size() > OBJECTS_MAX ? ", ..." : "");
+                                    firstNames(objects));
             return List.of(new Row(rows.get(0).place(), text, count));
         }
     }
@@ -87,6 +86,12 @@ final class ChangeLines {
         this.linesMax = linesMax;
         this.time = time;
         this.author = author;
+    }
+
+    /** The first few names of some objects, for one line. */
+    static String firstNames(Set<String> objects) {
+        return objects.stream().limit(OBJECTS_MAX).collect(Collectors.joining(", "))
+                + (objects.size() > OBJECTS_MAX ? ", ..." : "");
     }
 
     void add(Change change) {

@@ -4,18 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeMark;
@@ -31,6 +19,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** Which mails root gets, and when. Time passes only when a test says so. */
 class AlertMailTest {
@@ -203,6 +204,22 @@ class AlertMailTest {
         String mail = mails().get(0);
         assertTrue(mail.matches("(?s).*not recorded .* \\(\\d+ \\w+\\): (copied|loaded) .*"), mail);
         assertFalse(mail.contains("history -p"), mail);
+    }
+
+    @Test
+    void shouldNameWhatDiffersAfterAGapThatSpansTwoMails() throws IOException {
+        story.cutOff().save(USERS, "acl:1:/:ann@pve:Administrator:\n").takeOver();
+        story.save("datacenter.cfg", "keyboard: de\n");
+        story.cutOff().append(USERS, "user:eve@pve:1:0::::::\n").takeOver();
+        pass(4);
+
+        story.cutOff().save("nodes/node1/lrm_status", "{}").takeOver();
+        pass(60);
+
+        assertEquals(2, mails().size(), mails()::toString);
+        String second = mails().get(1);
+        assertFalse(second.contains("no setting differs"), second);
+        assertTrue(second.contains("it changed 1 object: user eve@pve"), second);
     }
 
     @Test
