@@ -27,7 +27,7 @@ function changeRow(change) {
         <span class="summary">${change.summary.map(({ object, what }) => html`<span><b>${object}</b> ${what}</span>`)}</span>
         <span class="who">${signature(change)} #${change.index} ${change.changeName}</span>
       </a>
-      ${undoButton(change.index)}
+      ${undoButton(change)}
     </li>`;
 }
 

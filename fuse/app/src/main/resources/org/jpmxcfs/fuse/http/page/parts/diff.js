@@ -1,6 +1,6 @@
 /** What differs in one file, line by line. Long stretches without a difference are folded; a click opens them. */
 import { html, nothing } from '../lib/lit-html.js';
-import { size } from '../text.js';
+import { counted, size } from '../text.js';
 import { pathText } from './changes.js';
 
 const CONTEXT_LINES = 3;
@@ -53,7 +53,7 @@ function fold(lines) {
   const open = event => event.currentTarget.closest('tbody').classList.add('open');
   return html`
     <tbody class="fold">
-      <tr class="opener"><td colspan="3"><button @click=${open}>${lines.length} lines alike</button></td></tr>
+      <tr class="opener"><td colspan="3"><button @click=${open}>${counted(lines.length, 'unchanged line')}</button></td></tr>
       ${lines.map(line => row(line, line.text))}
     </tbody>`;
 }

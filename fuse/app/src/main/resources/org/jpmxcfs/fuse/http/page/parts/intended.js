@@ -50,9 +50,11 @@ export function findingsCard(findings) {
   if (!findings?.length) {
     return nothing;
   }
+  const hintCount = findings.filter(({ hint }) => hint).length;
+  const counts = [[findings.length - hintCount, 'finding'], [hintCount, 'hint']].filter(([count]) => count > 0);
   return html`
     <section class="card findings" aria-label="Findings in the configuration">
-      <h2>${counted(findings.length, 'finding')} in the configuration</h2>
+      <h2>${counts.map(([count, noun]) => counted(count, noun)).join(' and ')} in the configuration</h2>
       <ul class="differing">${findings.map(({ place, text, hint }) => html`<li>${hint ? 'Hint: ' : ''}${placeLinks(place)}: ${text}</li>`)}</ul>
     </section>`;
 }

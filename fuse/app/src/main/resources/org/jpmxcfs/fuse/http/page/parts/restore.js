@@ -32,7 +32,7 @@ async function carryOut(wanted, plan, close) {
       const made = counted(actions.length - failed.length, 'change');
       tell(`Not restored: ${failed.map(({ path, trouble }) => `${path}: ${trouble}`).join('; ')} (${made} made).`, 'bad');
     } else {
-      tell([`Brought back: ${counted(actions.length, 'change')} made`, ...remarks].join('; ') + '.');
+      tell([`Restored: ${counted(actions.length, 'change')} made`, ...remarks].join('; ') + '.');
     }
   } catch (problem) {
     report(problem);
@@ -43,12 +43,12 @@ function page({ path, when }, { actions, kept, notes }, areLinesHidden, confirm,
   const troubles = actions.filter(action => action.trouble);
   const heading = actions.length ? `This makes ${counted(actions.length, 'change')}` : 'Nothing to do: it is like that now';
   return html`
-    <h2 id="proposal">Bring back ${pathText(path)} as of ${when}</h2>
+    <h2 id="proposal">Restore ${pathText(path)} as of ${when}</h2>
     <p>${heading}. Nothing is deleted${kept.length ? `; ${counted(kept.length, 'newer file')} stay as they are` : ''}.</p>
     <div class="actions">${actions.map(action => step(action, areLinesHidden))}${notes.map(note => html`<p>Note: ${note}</p>`)}</div>
     <footer>
       <button @click=${close}>Cancel</button>
-      ${actions.length ? html`<button class="primary" autofocus ?disabled=${troubles.length > 0} @click=${confirm}>Bring back</button>` : nothing}
+      ${actions.length ? html`<button class="primary" autofocus ?disabled=${troubles.length > 0} @click=${confirm}>Restore</button>` : nothing}
     </footer>`;
 }
 

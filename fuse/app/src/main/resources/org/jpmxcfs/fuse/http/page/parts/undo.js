@@ -7,8 +7,9 @@ import { report, tell } from './notice.js';
 
 const REFUSED = 409;
 
-/** The button that proposes to undo the change with this number. */
-export function undoButton(change) {
+/** The button that proposes to undo a change of /changes. */
+export function undoButton({ index, changeName }) {
+  const change = { index, id: changeName ?? index };
   const open = async ({ currentTarget: button }) => {
     button.disabled = true;
     try {
@@ -17,12 +18,12 @@ export function undoButton(change) {
       button.disabled = false;
     }
   };
-  return html`<button class="undo" aria-label="Undo change ${change}" @click=${open}>Undo…</button>`;
+  return html`<button class="undo" aria-label="Undo change ${change.id}" @click=${open}>Undo…</button>`;
 }
 
 async function proposeUndo(change) {
   try {
-    const preview = await order('undo', { change, dryRun: true });
+    const preview = await order('undo', { change: change.index, dryRun: true });
     propose(close => page(change, describe(preview), preview.items.length > 0 && (() => carryOut(change, preview.plan, close)), close));
   } catch (problem) {
     if (problem.status === REFUSED) {
@@ -36,9 +37,9 @@ async function proposeUndo(change) {
 async function carryOut(change, plan, close) {
   close();
   try {
-    const { done, written, remarks, remaining, trouble } = await order('undo', { change, plan });
+    const { done, written, remarks, remaining, trouble } = await order('undo', { change: change.index, plan });
     if (done) {
-      tell([`Change ${change} is undone`, ...remarks].join('; ')  + '.');
+      tell([`Change ${change.id} is undone`, ...remarks].join('; ')  + '.');
     } else if (!trouble) {
       tell(`The undo was written, but does not repair all: ${remaining.join('; ')}`, 'bad');
     } else {
@@ -51,7 +52,7 @@ async function carryOut(change, plan, close) {
 
 function page(change, content, confirm, close) {
   return html`
-    <h2 id="proposal">Undo change ${change}</h2>
+    <h2 id="proposal">Undo change ${change.id}</h2>
     <div class="actions">${content}</div>
     <footer>
       <button @click=${close}>${confirm ? 'Cancel' : 'Close'}</button>

@@ -4,13 +4,14 @@ import { counted } from '../text.js';
 
 const STATES = { OK: 'well', WARNING: 'slow', UNKNOWN: 'slow', CRITICAL: 'away' };
 
-/** Shows the daemon's verdict, which is that of `jpmxcfs health`. */
-export function verdict(health, status, members) {
-  const faults = health.reasons.filter(({ level }) => level !== 'OK').map(({ text }) => text);
-  const state = STATES[health.level];
+/** Shows the daemon's verdict, which is that of `jpmxcfs health`; `health` is undefined until it has answered. */
+export function verdict(health, status, members, findings) {
+  const faults = health?.reasons.filter(({ level }) => level !== 'OK').map(({ text }) => text) ?? [];
+  const state = health ? STATES[health.level] : 'pending';
+  const well = findings?.length ? 'The service is healthy' : 'All is well';
   return html`
     <section class="verdict ${state}" aria-label="Verdict">
-      <h1><span class="dot ${state}"></span>${faults[0] ?? 'All is well'}</h1>
+      <h1><span class="dot ${state}"></span>${health ? faults[0] ?? well : 'Checking the health…'}</h1>
       ${faults.slice(1).map(fault => html`<p>${fault}</p>`)}
       <p>${summary(status, members)}</p>
     </section>`;

@@ -120,7 +120,7 @@ function page({ route, changes, next, unsearched, blame, refusal, lines }, on) {
         <div class="filters fields">
           ${field('guest', 'Guest', 'id or name')}
           ${field('setting', 'Setting', 'memory, net*')}
-          ${field('path', 'Below', 'path')}
+          ${field('path', 'Path', 'path')}
           ${field('by', 'By', 'user, program')}
           <label>Until <input type="datetime-local" value=${route.until ? localTime(route.until) : ''} @change=${on.until}></label>
         </div>

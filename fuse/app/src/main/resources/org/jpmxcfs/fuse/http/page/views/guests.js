@@ -9,6 +9,7 @@ import { guestText, person } from '../parts/changes.js';
 import { report } from '../parts/notice.js';
 import { listed } from '../parts/waiting.js';
 
+const GUEST_KINDS = { qemu: 'VM', lxc: 'container' };
 const PAGE = 200;
 const MOVES_SHOWN = 50;
 const QUIET_MILLIS = 150;
@@ -56,7 +57,7 @@ function page({ total, nodes, guests, next, moves, node }, on) {
         </div>
         <ul class="guests">
           ${guests.map(guest => html`
-            <li><a href=${address('files', guest.path)}><b>${guest.id}</b>${guestText(guest.name)} <span class="quiet">${guest.type} on ${guest.node}</span></a></li>`)}
+            <li><a href=${address('files', guest.path)}><b>${guest.id}</b>${guestText(guest.name)} <span class="quiet">${GUEST_KINDS[guest.type] ?? guest.type} on ${guest.node}</span></a></li>`)}
         </ul>
         ${next ? html`<button class="more" @click=${on.more}>More</button>` : nothing}
       </section>

@@ -73,7 +73,7 @@ function plotsOf(members, seconds) {
   const others = value => Object.fromEntries(members.map(name => [name, sample => value(sample.members.find(member => member.name === name))]));
   const plots = [
     { title: `Changes in ${seconds} seconds`, unit: number, lines: { changes: now => now.changes } },
-    { title: 'Time of a change', unit: micros, lines: { median: now => now.changeMicros, '99 of 100': now => now.changeMicrosP99 } },
+    { title: 'Time of a change', unit: micros, lines: { median: now => now.changeMicros, p99: now => now.changeMicrosP99 } },
     { title: 'Size on disk', unit: size, lines: { journal: now => now.journalBytes, database: now => now.databaseBytes } },
     { title: `Written in ${seconds} seconds`, unit: size, lines: { journal: growthOf('journalWrittenBytes'), database: growthOf('databaseWrittenBytes') } },
   ];

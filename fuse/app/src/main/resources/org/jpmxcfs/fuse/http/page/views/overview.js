@@ -35,13 +35,17 @@ export function openOverview(place, signal) {
     if (cluster === judged.cluster && performance.now() - judged.millis < HEALTH_AGAIN_MILLIS) {
       return known.health;
     }
+    if (cluster !== judged.cluster) {
+      take({ health: undefined }); // the last verdict could contradict the members below it
+    }
     const health = await ask('health', {}, signal);
     judged = { cluster, millis: performance.now() };
     return health;
   };
   const look = async () => {
     const [status, { members }] = await Promise.all([ask('status', {}, signal), ask('members', {}, signal)]);
-    take({ status, members, health: await judge(status, members) });
+    take({ status, members });
+    take({ health: await judge(status, members) });
   };
   const sample = async () => {
     const { samples } = await ask('samples', {}, signal);
@@ -66,7 +70,7 @@ export function openOverview(place, signal) {
 
 function page({ status, health, members, samples, changes, lines, findings }) {
   return html`
-    ${verdict(health, status, members)}
+    ${verdict(health, status, members, findings)}
     ${trialCard(status.trial)}
     <section class="card">${memberTable(members, samples)}</section>
     ${baselineCard(status.baseline)}
