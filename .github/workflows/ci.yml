@@ -20,6 +20,7 @@ jobs:
         debian: ["12", "13"] # Java 17 and 21
     container:
       image: debian:${{ matrix.debian }}
+      options: --init # the runner's own first process collects no zombies
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
@@ -33,7 +34,7 @@ jobs:
 
   system:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -41,7 +42,7 @@ jobs:
     container:
       image: debian:${{ matrix.debian }}
       # Tests mount file systems, and make namespaces and loop devices. Overlays need a real file system below them.
-      options: --privileged --volume /dev:/dev --volume /root/.cache
+      options: --init --privileged --volume /dev:/dev --volume /root/.cache
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
@@ -65,6 +66,7 @@ jobs:
         debian: ["12", "13"] # Java 17 and 21
     container:
       image: debian:${{ matrix.debian }}
+      options: --init # the runner's own first process collects no zombies
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5

@@ -1,5 +1,8 @@
 package org.jpmxcfs.fuse.it;
 
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.Prerequisites;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -9,8 +12,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.log.Prerequisites;
 
 /** A file system of its own in a file, which can be filled, frozen, and lose its power. */
 public final class LoopDisk implements AutoCloseable {
@@ -35,7 +36,9 @@ public final class LoopDisk implements AutoCloseable {
 
         private void require() {
             Prerequisites.require(Files.isExecutable(MKFS_DIRECTORY.resolve(program())), program());
-            String loadBtrfs = "grep -qw btrfs /proc/filesystems || modprobe btrfs";
+            // A mount that fails lets the kernel load the module, also from a container.
+            String loadBtrfs =
+                    "grep -qw btrfs /proc/filesystems || { mount -t btrfs none /mnt; grep -qw btrfs /proc/filesystems; }";
             Prerequisites.require(
                     this != BTRFS || CommandRun.of("sh", "-c", loadBtrfs).status() == 0,
                     "a kernel with btrfs");
