@@ -58,20 +58,21 @@ can_install() {
 }
 
 # Installs packages with apt-get. Each argument is "why|NAME|OTHER NAME...": the first name that there is.
+# Without root it only prints the command, with the last name, which each release accepts.
 install_packages() {
     local want names name log list=()
+    local packages=()
     if ! can_install; then
         for want in "$@"; do
-            IFS='|' read -r -a names <<<"$want"
-            list+=("${names[1]} (${names[0]})")
+            packages+=("${want##*|}")
+            list+=("${want##*|} (${want%%|*})")
         done
         want=$(printf ', %s' "${list[@]}")
-        die "missing: ${want:2}. Run this once as root on Debian, or install it by hand"
+        die "missing: ${want:2}. On Debian, run: sudo apt-get install ${packages[*]}"
     fi
     log=$(mktemp /tmp/jpmxcfs-apt.XXXXXX)
     say "looking for packages"
     apt-get update >"$log" 2>&1 || say "apt-get update failed ($(tail -n 1 "$log")); going on with what is known"
-    local packages=()
     for want in "$@"; do
         IFS='|' read -r -a names <<<"$want"
         name=$(first_available "${names[@]:1}") || exit
@@ -123,6 +124,7 @@ install_missing() {
     command -v mvn >/dev/null || missing+=('to build|maven')
     if [[ ${1:-} == mount || ${*:1:2} == 'cluster demo' ]]; then
         has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
+        ((EUID == 0)) || command -v fusermount >/dev/null || missing+=('to mount without root|fuse3')
     elif [[ ${1:-} == package && -e $root/.git ]]; then
         command -v git >/dev/null || missing+=('to name the version|git')
     fi
@@ -161,6 +163,7 @@ find_missing_for_tests() {
         command -v mkfs.xfs >/dev/null || missing+=('tests of power cuts|xfsprogs')
     fi
     if runs_tests_of fuse "$@"; then
+        command -v fusermount >/dev/null || missing+=('tests without root|fuse3')
         command -v strace >/dev/null || missing+=('tests that kill a start|strace')
         command -v curl >/dev/null || missing+=('tests of the interface for programs|curl')
         [[ -e /etc/services ]] || missing+=('tests of firewall rules|netbase')
@@ -214,7 +217,7 @@ pick_maven_line() {
         [[ ! $1 =~ \(([0-9.]+)\ MB ]] || megabytes=$((${megabytes:-0} + ${BASH_REMATCH[1]%.*}))
         # Some hundred files with an empty repository. A line for each would bury what matters where nothing is erased.
         if [[ -t 2 ]] || ((downloads % 50 == 0)); then
-            shown="${step:-building}: $downloads of about 450 downloads, ${megabytes:-0} MB"
+            shown="${step:-building}: $downloads downloads, ${megabytes:-0} MB"
         fi
     fi
 }
@@ -315,7 +318,7 @@ make_packages() {
         give_to_owner
     fi
     printf '%s\n' "${made[@]}"
-    [[ ${made[0]} != *.deb ]] || say "as root, this installs it: apt install ${made[0]}"
+    [[ ${made[0]} != *.deb ]] || say "as root, this installs it: apt install $(printf %q "${made[0]}")"
 }
 
 # --- the tests ----------------------------------------------------------------------------------

@@ -1,15 +1,16 @@
 package org.jpmxcfs.fuse.data;
 
+import org.jpmxcfs.fuse.machine.DemoDirectory;
+import org.jpmxcfs.fuse.machine.ShellWord;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.Systemctl;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.machine.DemoDirectory;
-import org.jpmxcfs.fuse.machine.ShellWord;
-import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
-import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 
 /** The commands that start and stop a daemon, as this machine runs it. Remedies quote them. */
 public final class DaemonCommands {
@@ -60,17 +61,14 @@ public final class DaemonCommands {
 
     /** What a command needs to reach the stopped node: a space and an option, or nothing. */
     public String dataDirOption() {
-        return data.equals(DataDirectory.OF_SYSTEM)
-                ? ""
-                : " --data-dir=" + ShellWord.of(data.path());
+        return data.equals(DataDirectory.usual()) ? "" : " --data-dir=" + ShellWord.of(data.path());
     }
 
     /** For the node at a mount point, whose daemon may be stopped. */
     public static DaemonCommands at(Path mountPoint) {
         return mountPoint.equals(SYSTEM_MOUNT)
                 ? ofSystem(ROOT)
-                : new DaemonCommands(
-                        ROOT, Launch.MOUNT_BY_HAND, mountPoint, DataDirectory.OF_SYSTEM);
+                : new DaemonCommands(ROOT, Launch.MOUNT_BY_HAND, mountPoint, DataDirectory.usual());
     }
 
     static DaemonCommands ofSystem(Path root) {

@@ -1,5 +1,17 @@
 package org.jpmxcfs.fuse.data;
 
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.SystemError;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.UserException;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -18,16 +30,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.author.Processes;
-import org.jpmxcfs.fuse.machine.DaemonSockets;
-import org.jpmxcfs.fuse.machine.MountPoints;
-import org.jpmxcfs.fuse.machine.libc.Libc;
-import org.jpmxcfs.log.FileIdentity;
-import org.jpmxcfs.log.chronicle.ChronicleJournal;
-import org.jpmxcfs.log.chronicle.SystemError;
-import org.jpmxcfs.log.util.FailureText;
-import org.jpmxcfs.log.util.FileTree;
-import org.jpmxcfs.log.util.UserException;
 
 /**
  * Keeps a data directory to one process. It locks the file that pmxcfs locks, and the directory
@@ -245,6 +247,7 @@ public final class DataDirLock implements AutoCloseable {
     public static Optional<ProcessHandle> daemonAt(Path mountPoint) {
         return ProcessHandle.allProcesses()
                 .filter(process -> Processes.isOfThisProgram(process.pid()))
+                .filter(DaemonUser.CURRENT::runs)
                 .filter(process -> isServing(process.pid(), mountPoint))
                 .findFirst();
     }

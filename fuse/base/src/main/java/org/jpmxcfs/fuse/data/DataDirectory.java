@@ -1,15 +1,17 @@
 package org.jpmxcfs.fuse.data;
 
+import org.jpmxcfs.fuse.archive.ArchiveFiles;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.chronicle.JournalFiles;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.archive.ArchiveFiles;
-import org.jpmxcfs.log.DatedCopy;
-import org.jpmxcfs.log.chronicle.JournalFiles;
-import org.jpmxcfs.materializer.history.HistoryIndex;
 
 /** The directory where a node keeps its state: the one place that knows the names of its files. */
 public record DataDirectory(Path path) {
@@ -21,6 +23,17 @@ public record DataDirectory(Path path) {
     /** That of a node which follows a running pmxcfs. */
     public static final DataDirectory OBSERVED =
             new DataDirectory(Path.of("/var/lib/jpmxcfs/observed"));
+
+    /** Where a user's daemon keeps its data unless an option names another directory. */
+    public static DataDirectory of(DaemonUser user) {
+        return user.isRoot() ? OF_SYSTEM : new DataDirectory(user.stateDir().resolve("data"));
+    }
+
+    /** The default of commands: this user's directory if it exists, otherwise the system's. */
+    public static DataDirectory usual() {
+        DataDirectory own = of(DaemonUser.CURRENT);
+        return Files.isDirectory(own.path) ? own : OF_SYSTEM;
+    }
 
     /** The database: a view of the journal, as the original has it. */
     public Path database() {

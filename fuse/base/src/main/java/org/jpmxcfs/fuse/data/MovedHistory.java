@@ -1,14 +1,15 @@
 package org.jpmxcfs.fuse.data;
 
-import java.io.IOException;
-import java.nio.file.AtomicMoveNotSupportedException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.Backups;
+
+import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * The history of a machine that changes between pmxcfs with an observer and this program in its
@@ -19,12 +20,17 @@ public final class MovedHistory {
 
     /** Takes the history of an observer, which must have stopped, if there is none here. */
     public static void ofObserver(DataDirectory data) throws IOException {
-        if (data.equals(DataDirectory.OF_SYSTEM) && isWanted(DataDirectory.OBSERVED, data)) {
+        if (awaits(data)) {
             DataDirLock lock = lockObserver();
             try (lock) {
                 move(DataDirectory.OBSERVED, data);
             }
         }
+    }
+
+    /** Whether the next start with this directory takes the history of an observer. */
+    public static boolean awaits(DataDirectory data) throws IOException {
+        return data.equals(DataDirectory.OF_SYSTEM) && isWanted(DataDirectory.OBSERVED, data);
     }
 
     private static DataDirLock lockObserver() throws UserException {

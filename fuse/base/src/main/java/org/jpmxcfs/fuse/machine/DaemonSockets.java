@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.machine;
 
+import org.jpmxcfs.log.util.Sha256;
+
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -7,12 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
-import org.jpmxcfs.log.util.Sha256;
 
 /** Where daemons have their sockets. Each is named after the mount point of its tree. */
 public final class DaemonSockets {
-    private static final Path DIRECTORY = Path.of("/run/jpmxcfs");
-    private static final int NAME_BYTES_MAX = 80; // the whole path may have 107
+    private static final Path DIRECTORY = directoryOf(DaemonUser.ROOT);
+    private static final Path SYSTEM_MOUNT = Path.of("/etc/pve");
+    private static final int PATH_BYTES_MAX = 100; // the kernel allows 107
     private static final int HASH_DIGITS = 16;
     private static final Duration CONNECT_WITHIN = Duration.ofSeconds(1);
 
@@ -40,8 +42,22 @@ public final class DaemonSockets {
                 name.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
             }
         }
-        boolean isShort = name.length() <= NAME_BYTES_MAX;
-        return DIRECTORY.resolve((isShort ? name : "@" + hash(mountPoint)) + ".socket");
+        Path directory = isOfRoot(mountPoint) ? DIRECTORY : directoryOf(DaemonUser.CURRENT);
+        Path socket = directory.resolve(name + ".socket");
+        return socket.toString().getBytes(StandardCharsets.UTF_8).length <= PATH_BYTES_MAX
+                ? socket
+                : directory.resolve("@" + hash(mountPoint) + ".socket");
+    }
+
+    private static Path directoryOf(DaemonUser user) {
+        return user.runDir().resolve("jpmxcfs");
+    }
+
+    /** Root never looks at another user's sockets; a user may try those of root, and is refused. */
+    private static boolean isOfRoot(Path mountPoint) {
+        return DaemonUser.CURRENT.isRoot()
+                || mountPoint.equals(SYSTEM_MOUNT)
+                || MountPoints.userAt(mountPoint).equals(Optional.of(DaemonUser.ROOT.uid()));
     }
 
     /** The socket by which daemons of earlier versions without a mount served hidden files. */

@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.machine;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +26,10 @@ public record DemoDirectory(Path path) {
                 .filter(parent -> NODES.contains(path.getFileName().toString()));
     }
 
-    /** Whether root has made a demo here. Another user must not redirect a daemon's socket. */
+    /** Whether root or this user has made a demo here. Others must not redirect a socket. */
     public boolean exists() {
-        try {
-            return Files.getAttribute(runDir(), "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(0);
-        } catch (IOException missing) {
-            return false;
-        }
+        return DaemonUser.ownerOf(runDir()).stream()
+                .anyMatch(uid -> uid == DaemonUser.ROOT.uid() || uid == DaemonUser.CURRENT.uid());
     }
 
     /** Marks the directory as a demo, and replaces {@code /run} for its daemons. */

@@ -1,5 +1,11 @@
 package org.jpmxcfs.fuse.machine;
 
+import org.jpmxcfs.log.chronicle.SystemError;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.UserException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,12 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jpmxcfs.fuse.machine.libc.Libc;
-import org.jpmxcfs.log.chronicle.SystemError;
-import org.jpmxcfs.log.util.FileTree;
-import org.jpmxcfs.log.util.UserException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks, creates and clears mount points, and detaches mounts. */
 public final class MountPoints {
@@ -28,25 +28,8 @@ public final class MountPoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(MountPoints.class);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
-    public static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
     private MountPoints() {}
-
-    /** The remedy if {@code /dev/fuse} cannot be opened. */
-    public static String remedyForDevice() {
-        return IS_ROOT
-                ? "load the kernel's module with 'modprobe fuse', or give the container this device"
-                        + " (Docker: --device /dev/fuse --cap-add SYS_ADMIN)"
-                : "it needs root and the kernel's module 'fuse' (modprobe fuse)";
-    }
-
-    /** The remedy if the kernel refuses a mount. */
-    public static String remedyForRefusal() {
-        return IS_ROOT
-                ? "choose a directory that is not a mount point, or give the container the right to"
-                        + " mount (Docker: --device /dev/fuse --cap-add SYS_ADMIN)"
-                : "run it as root, on a directory that is not a mount point";
-    }
 
     /** Detaches the mount of a daemon that died, and requires a place for the next one. */
     public static void clear(Path mountPoint, Function<Path, String> stopCommand)
@@ -129,7 +112,7 @@ public final class MountPoints {
 
     /** Detaches the mount at once, even while it is in use. Returns whether there was one. */
     public static boolean detach(Path mountPoint) {
-        return Libc.unmount(mountPoint.toString(), true) == null;
+        return MountAccess.unmount(mountPoint, true) == null;
     }
 
     /**
@@ -242,9 +225,17 @@ public final class MountPoints {
         return MountTable.read().at(mountPoint).filter(MountTable.Mounted::isOurs).isPresent();
     }
 
-    /** The mount points of this program or of pmxcfs, whether or not they answer. */
+    /** The mount points of root's and this user's daemons, whether or not they answer. */
     public static List<Path> ours() throws IOException {
-        return MountTable.load().ours();
+        return MountTable.load().ours(DaemonUser.CURRENT);
+    }
+
+    /** The id of the user who has made the FUSE mount that is here; empty without one. */
+    public static Optional<Integer> userAt(Path mountPoint) {
+        return MountTable.read()
+                .at(mountPoint)
+                .filter(MountTable.Mounted::isFuse)
+                .map(MountTable.Mounted::uid);
     }
 
     /** The mount of this program that a path lies in, if there is one. */

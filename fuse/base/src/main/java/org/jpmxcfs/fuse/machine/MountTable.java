@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -25,6 +27,7 @@ final class MountTable {
         private static final int ID = 0;
         private static final int PARENT = 1;
         private static final int POINT = 4;
+        private static final Pattern USER_OPTION = Pattern.compile("\\buser_id=(\\d+)");
 
         static Mounted of(String line) {
             String[] fields = line.split(" ");
@@ -40,6 +43,12 @@ final class MountTable {
 
         boolean isFuse() {
             return type.startsWith("fuse");
+        }
+
+        /** The id of the user who has made this FUSE mount. */
+        int uid() {
+            Matcher option = USER_OPTION.matcher(options);
+            return option.find() ? Integer.parseUnsignedInt(option.group(1)) : 0;
         }
 
         /** Whether it is a mount of this program or of pmxcfs, which look the same. */
@@ -83,11 +92,18 @@ final class MountTable {
         return Optional.ofNullable(found).filter(m -> m.point().equals(path));
     }
 
-    /** The mount points of this program or of pmxcfs, hidden ones included. */
-    List<Path> ours() {
+    /**
+     * The mount points of root's daemons, pmxcfs among them, and of a user's own, hidden ones
+     * included. The mounts of other users never count, whatever their options are.
+     */
+    List<Path> ours(DaemonUser user) {
         return mounts.stream()
-                // Every user may enter such a mount.
-                .filter(mount -> mount.isOurs() && mount.options().contains("allow_other"))
+                .filter(Mounted::isOurs)
+                .filter(
+                        mount ->
+                                mount.uid() == 0
+                                        ? mount.options().contains("allow_other")
+                                        : mount.uid() == user.uid())
                 .map(mount -> unescaped(mount.point()))
                 .toList();
     }

@@ -5,13 +5,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The exit status of another program, and its output with standard error. */
 public record ProgramRun(int status, String text) {
     // Longer than the unit lets a start take.
     private static final long SECONDS_MAX = 120;
+
+    /** The file that a shell would run for this name. */
+    public static Optional<Path> onPath(String name) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+                .map(directory -> Path.of(directory, name))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
 
     /** Runs a program; it gets 120 s. */
     public static ProgramRun of(List<String> command) throws IOException {

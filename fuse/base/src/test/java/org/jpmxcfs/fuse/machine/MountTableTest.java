@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Test;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
 
 class MountTableTest {
     private static final String ROOT = "25 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw";
@@ -81,7 +82,23 @@ class MountTableTest {
                                 "31 25 0:41 / /mnt/a\\040\u00c3\u00a4 rw - fuse /dev/fuse rw,allow_other",
                                 "32 25 0:42 / /srv rw - fuse.sshfs host:/srv rw,allow_other"));
 
-        assertEquals(List.of(Path.of("/mnt/a \u00e4")), table.ours());
+        assertEquals(List.of(Path.of("/mnt/a \u00e4")), table.ours(DaemonUser.ROOT));
+    }
+
+    @Test
+    void shouldListTheMountOfAnOrdinaryUserOnlyForThatUser() {
+        MountTable table =
+                new MountTable(
+                        List.of(
+                                ROOT,
+                                "31 25 0:41 / /etc/pve rw - fuse /dev/fuse rw,user_id=0,allow_other",
+                                "32 25 0:42 / /home/a rw - fuse /dev/fuse rw,user_id=1000",
+                                "33 25 0:43 / /home/b rw - fuse /dev/fuse rw,user_id=1001,allow_other"));
+
+        assertEquals(List.of(Path.of("/etc/pve")), table.ours(DaemonUser.ROOT));
+        assertEquals(
+                List.of(Path.of("/etc/pve"), Path.of("/home/a")),
+                table.ours(new DaemonUser(1000, 1000)));
     }
 
     @Test

@@ -1,10 +1,12 @@
 package org.jpmxcfs.fuse.node;
 
-import java.nio.file.Path;
-import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.MountPoints;
+
+import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Decides which of pmxcfs's resources on the machine a daemon may use. Each exists only once, so
@@ -40,7 +42,13 @@ public record MachineAccess(
      * @param mountPoint empty for a witness or standby, which may run on another cluster's node
      */
     public static MachineAccess of(Optional<Path> mountPoint, DataDirectory data, Asked asked) {
-        return of(mountPoint, data, asked, MountPoints.isMounted(NodeConfig.Mount.POINT_OF_SYSTEM));
+        return DaemonUser.CURRENT.isRoot()
+                ? of(
+                        mountPoint,
+                        data,
+                        asked,
+                        MountPoints.isMounted(NodeConfig.Mount.POINT_OF_SYSTEM))
+                : of(false, asked);
     }
 
     static MachineAccess of(
@@ -48,6 +56,10 @@ public record MachineAccess(
         boolean isOwn =
                 mountPoint.equals(Optional.of(NodeConfig.Mount.POINT_OF_SYSTEM))
                         || (isOfSystem(data) && !isSystemMounted);
+        return of(isOwn, asked);
+    }
+
+    private static MachineAccess of(boolean isOwn, Asked asked) {
         Optional<String> ipcService = asked.ipcService();
         if (asked.declinesIpc()) {
             ipcService = Optional.empty();

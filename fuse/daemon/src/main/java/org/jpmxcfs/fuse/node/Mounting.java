@@ -1,12 +1,14 @@
 package org.jpmxcfs.fuse.node;
 
-import java.io.IOException;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.Mount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.mount.libfuse2.FuseMount;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
 
 /**
  * Mounts by the binding that is asked for.
@@ -16,9 +18,11 @@ import org.slf4j.LoggerFactory;
 record Mounting(NodeConfig.Mount settings, KernelMounting kernel) {
     private static final Logger LOG = LoggerFactory.getLogger(Mounting.class);
 
-    /** The binding that serves on the running kernel. */
+    /** The binding that serves here. Only libfuse mounts through the system's helper. */
     Binding binding() {
-        return settings.binding() != Binding.LIBFUSE && KernelMounting.isSupported()
+        return settings.binding() != Binding.LIBFUSE
+                        && KernelMounting.isSupported()
+                        && DaemonUser.CURRENT.isRoot()
                 ? Binding.KERNEL
                 : Binding.LIBFUSE;
     }
@@ -28,7 +32,7 @@ record Mounting(NodeConfig.Mount settings, KernelMounting kernel) {
         if (binding() == Binding.KERNEL) {
             return kernel.mount(settings.point());
         }
-        if (settings.binding() != Binding.LIBFUSE) {
+        if (settings.binding() != Binding.LIBFUSE && DaemonUser.CURRENT.isRoot()) {
             LOG.warn(
                     "{}: mounting through libfuse instead of using /dev/fuse directly, because Linux {} is too old for --binding=kernel",
                     settings.point(),

@@ -1,21 +1,25 @@
 package org.jpmxcfs.fuse.node;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * A running node. It consists of its storage, the engine for its changes, and services, of which
@@ -63,8 +67,13 @@ public final class Node extends NodePart implements Mounted {
             mount = Optional.of(new NodeMount(config, config.mount().get(), this::note));
         }
         Processes processes = started(new Processes());
+        boolean isNew =
+                Files.notExists(config.data().path()) && !MovedHistory.awaits(config.data());
         DataDirLock lock = started(DataDirLock.take(config.data()));
         if (mount.isPresent()) {
+            if (isNew) {
+                started(this::deleteUnusedData);
+            }
             started(mount.get()).claim(lock);
         } else {
             lock.recordMountPoint(config.place());
@@ -103,6 +112,13 @@ public final class Node extends NodePart implements Mounted {
         // A script may use the web UI at once. At a boot, Corosync must not wait for it.
         if (!ServiceNotice.isAwaited()) {
             services.awaitHistoryServices().ifPresent(notices::add); // it is logged already
+        }
+    }
+
+    /** Runs under the lock, for a data directory that this start has created. */
+    private void deleteUnusedData() throws IOException {
+        if (!mount.orElseThrow().hasMounted()) {
+            FileTree.delete(config.data().path());
         }
     }
 

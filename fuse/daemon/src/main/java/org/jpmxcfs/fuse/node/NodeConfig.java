@@ -1,16 +1,18 @@
 package org.jpmxcfs.fuse.node;
 
+import org.jpmxcfs.fuse.data.BootId;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.data.StorageSettings;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.fuse.mount.Binding;
+import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
+
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Optional;
-import org.jpmxcfs.fuse.data.BootId;
-import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.Engine;
-import org.jpmxcfs.fuse.data.StorageSettings;
-import org.jpmxcfs.fuse.mount.Binding;
-import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 
 /**
  * The settings of a daemon.
@@ -90,14 +92,14 @@ public record NodeConfig(
     public record Machine(Path runDir, Path bootIdFile, MachineAccess access) {
         /** The standard paths, and none of pmxcfs's resources. */
         public static final Machine USUAL =
-                new Machine(Path.of("/run"), BootId.FILE, MachineAccess.NONE);
+                new Machine(DaemonUser.CURRENT.runDir(), BootId.FILE, MachineAccess.NONE);
 
         /**
          * Directory of what outlasts a run of the machine and must not be in the data directory. A
          * daemon with a run directory of its own leaves nothing elsewhere.
          */
         Path stateDir() {
-            return runDir.equals(USUAL.runDir) ? Path.of("/var/lib/jpmxcfs") : runDir;
+            return runDir.equals(USUAL.runDir) ? DaemonUser.CURRENT.stateDir() : runDir;
         }
     }
 }

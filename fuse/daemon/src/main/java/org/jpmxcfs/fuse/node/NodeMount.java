@@ -1,14 +1,11 @@
 package org.jpmxcfs.fuse.node;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Optional;
-import java.util.function.Consumer;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StrayFiles;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.ChangeScope;
@@ -21,6 +18,12 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.TreeListeners;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The mount of a node, and the state of its mount point before and after. */
 final class NodeMount implements AutoCloseable {
@@ -62,16 +65,25 @@ final class NodeMount implements AutoCloseable {
             MountPoints.requireDirectory(settings.point());
         }
         MountPoints.requireOutside(data.path(), settings.point());
+        MountAccess.require();
     }
 
-    /** The id of a group that must exist. */
+    /** The id of a group that must exist. An ordinary user's mount has no other readers. */
     static int groupId(String group) throws UserException {
+        if (!DaemonUser.CURRENT.isRoot() && group.equals(NodeConfig.Mount.DEFAULT_GROUP)) {
+            return DaemonUser.CURRENT.gid();
+        }
         return Libc.groupId(group)
                 .orElseThrow(
                         () ->
                                 new UserException(
                                         "group %s: there is no such group; create it with 'groupadd --system %s', or name another with --group"
                                                 .formatted(group, group)));
+    }
+
+    /** Whether it has mounted, so that clients may have written. */
+    boolean hasMounted() {
+        return mount != null;
     }
 
     /** The group that may read the files. */

@@ -1,16 +1,5 @@
 package org.jpmxcfs.fuse.node;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.function.Consumer;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.control.ControlServer;
@@ -25,6 +14,7 @@ import org.jpmxcfs.fuse.health.JavaCheck;
 import org.jpmxcfs.fuse.http.MetricsServer;
 import org.jpmxcfs.fuse.http.RetriedServer;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
@@ -57,13 +47,24 @@ import org.jpmxcfs.transport.ipc.qb.QbConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+
 /**
  * What a daemon offers: the mount and the interface for Proxmox's tools, its socket, metrics, the
  * end of trials, and its history process. A node without a mount has no interface for tools either.
  */
 final class NodeServices extends NodePart {
     private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
-    private static final int ROOT = 0;
 
     /** How long a status for the socket waits for the part of the history process. */
     private static final Duration REPORT_WITHIN = Duration.ofMillis(500);
@@ -343,7 +344,7 @@ final class NodeServices extends NodePart {
     }
 
     private Request.WebAddress allowLogin(Request.AllowLogin request) throws IOException {
-        Author user = processes.of(ROOT, request.processId(), () -> "");
+        Author user = processes.of(DaemonUser.CURRENT.uid(), request.processId(), () -> "");
         return history.allowLogin(request.codeHash(), user);
     }
 
@@ -352,7 +353,7 @@ final class NodeServices extends NodePart {
             throw new RefusedException(
                     request.priority() + " is not a syslog priority", "give 0 to 7");
         }
-        Author user = processes.of(ROOT, request.processId(), () -> "");
+        Author user = processes.of(DaemonUser.CURRENT.uid(), request.processId(), () -> "");
         engine.addLogLine(request.priority(), request.text(), user);
     }
 

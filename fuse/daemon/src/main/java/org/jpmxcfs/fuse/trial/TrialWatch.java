@@ -1,13 +1,7 @@
 package org.jpmxcfs.fuse.trial;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;
@@ -19,6 +13,14 @@ import org.jpmxcfs.materializer.tree.TreeListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
 /**
  * Follows the cluster's trial in the daemon of each node, and undoes it when its time is over. Each
  * node measures the time itself from when it sees the trial begin, so their clocks may differ. A
@@ -27,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TrialWatch implements TreeListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TrialWatch.class);
-    private static final int ROOT = 0;
 
     /** The program that the history names as the author of an undo. */
     private static final String PROGRAM = "jpmxcfs-undo";
@@ -244,7 +245,11 @@ public final class TrialWatch implements TreeListener, AutoCloseable {
         }
         now.withoutQuorumNanos = null;
         Author by =
-                new Author(ROOT, now.trial.person(), (int) ProcessHandle.current().pid(), PROGRAM);
+                new Author(
+                        DaemonUser.CURRENT.uid(),
+                        now.trial.person(),
+                        (int) ProcessHandle.current().pid(),
+                        PROGRAM);
         // Corosync has gone back to the saved members if the new ones had no quorum.
         Optional<Trial> undone =
                 new Trials(files.by(by), history, clock, cluster.usesOtherConfig())

@@ -1,11 +1,5 @@
 package org.jpmxcfs.fuse.cli.commands;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -22,6 +16,7 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.StorageSettings;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
@@ -45,9 +40,17 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.Durability;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * {@code jpmxcfs mount}: the daemon. It stays in the foreground; without {@code -f} the launcher
@@ -59,7 +62,8 @@ import picocli.CommandLine.Option;
             "Mount the file system; return when it answers.",
             "On a witness or standby of a cluster, serve the cluster without a mount.",
             "Only the machine's own daemon, at /etc/pve or else with the default data directory,"
-                    + " serves Proxmox's tools and uses Corosync, unless an option asks for it."
+                    + " serves Proxmox's tools and uses Corosync, unless an option asks for it.",
+            "A user other than root gets a private mount, with its data in ~/.local/state/jpmxcfs/data."
         },
         footer = {
             "  jpmxcfs mount /mnt/pve",
@@ -126,7 +130,7 @@ public final class MountCommand extends PrintingCommand {
             defaultValue = "auto",
             description =
                     "Interface to the kernel: 'kernel' for its own protocol, with caching, or "
-                            + "'libfuse'; 'auto' takes 'kernel' from Linux 6.6 on (default: ${DEFAULT-VALUE}).")
+                            + "'libfuse'; 'kernel' needs root and Linux 6.6, and 'auto' prefers it (default: ${DEFAULT-VALUE}).")
     private Binding binding;
 
     @Option(
@@ -196,8 +200,8 @@ public final class MountCommand extends PrintingCommand {
                             + " for the machine's own daemon or with --engine=corosync; otherwise none).")
     private Optional<Path> corosyncConf = Optional.empty();
 
-    @Option(names = "--run-dir", paramLabel = "DIR", defaultValue = "/run", hidden = true)
-    private Path runDir;
+    @Option(names = "--run-dir", paramLabel = "DIR", hidden = true)
+    private Path runDir = DaemonUser.CURRENT.runDir();
 
     @Option(
             names = "--boot-id-file",
@@ -329,11 +333,16 @@ public final class MountCommand extends PrintingCommand {
     private NodeConfig config() throws UserException {
         Engine chosen = local ? Engine.LOCAL : engine;
 
-        DataDirectory data = at == null ? dataDir.directory() : dataDir.orOfMount();
+        DataDirectory data = at == null ? dataDir.forDaemon() : dataDir.orOfMount();
         Optional<Path> point =
                 at == null && !ClusterFiles.hasMount(data)
                         ? Optional.empty()
                         : Optional.of(mountPoint.path());
+        if (!DaemonUser.CURRENT.isRoot()
+                && point.equals(Optional.of(NodeConfig.Mount.POINT_OF_SYSTEM))) {
+            throw new UserException(
+                    "/etc/pve: only root may mount here; name a directory of your own, as in 'jpmxcfs mount ~/pve'");
+        }
         MachineAccess.Asked asked =
                 new MachineAccess.Asked(
                         chosen, corosyncConf.map(Path::toAbsolutePath), ipcService, noIpc);

@@ -3,12 +3,7 @@ package org.jpmxcfs.fuse.cli.commands;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -23,9 +18,17 @@ import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.UserException;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 @Command(
         name = "status",
@@ -108,7 +111,7 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
         if (mounts.live().isEmpty() && mounts.silent().isEmpty() && mounts.dead().isEmpty()) {
             throw new UserException(
                     "jpmxcfs is not mounted on this machine; mount it with "
-                            + DaemonCommands.of(DataDirectory.OF_SYSTEM).start());
+                            + DaemonCommands.of(DataDirectory.usual()).start());
         }
         List<Row> rows = new ArrayList<>();
         mounts.live().forEach(mount -> rows.add(Row.of(mount)));

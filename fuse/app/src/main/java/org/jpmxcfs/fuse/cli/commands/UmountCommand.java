@@ -1,12 +1,7 @@
 package org.jpmxcfs.fuse.cli.commands;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import jnr.constants.platform.Errno;
+
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeMountOption;
@@ -15,16 +10,24 @@ import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.fuse.machine.MountPoints;
-import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.ipc.RunningProcess;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 @Command(
         name = "umount",
@@ -105,7 +108,7 @@ public final class UmountCommand extends PrintingCommand {
                 LEAVE_WITHIN,
                 () -> {
                     boolean hasEnded = trouble.get() != null && isOfAnotherKind(path);
-                    trouble.set(hasEnded ? null : Libc.unmount(path.toString(), lazy));
+                    trouble.set(hasEnded ? null : MountAccess.unmount(path, lazy));
                     return trouble.get() != Errno.EBUSY;
                 });
         if (trouble.get() != null) {
@@ -154,7 +157,9 @@ public final class UmountCommand extends PrintingCommand {
                     case EINVAL ->
                             path + ": nothing is mounted here; 'jpmxcfs status' lists the mounts";
                     case ENOENT -> path + " does not exist";
-                    case EPERM, EACCES -> path + ": only root may unmount; run it as root";
+                    case EPERM, EACCES ->
+                            path
+                                    + ": only root and the user who mounted it may unmount it; run it as root";
                     case EBUSY ->
                             "%s is in use: end the programs that 'fuser -vm %1$s' shows, or unmount with --lazy"
                                     .formatted(path);

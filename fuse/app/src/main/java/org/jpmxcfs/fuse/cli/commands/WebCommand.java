@@ -1,35 +1,33 @@
 package org.jpmxcfs.fuse.cli.commands;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
-import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.LoginLink;
 import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.options.TreeMountOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
-import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.OpenSecrets;
-import org.jpmxcfs.fuse.http.access.Secret;
-import org.jpmxcfs.fuse.machine.DemoDirectory;
 import org.jpmxcfs.log.util.UserException;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
 @Command(
         name = "web",
         description = {
             "Print a link that logs you in to the web UI.",
-            "It works once, within 5 minutes. Run it as root; the daemon needs --web."
+            "It works once, within 5 minutes. Run it as root, or as the user who started the daemon. The daemon needs --web."
         },
         subcommands = WebCommand.TokenCommand.class,
         footer = {"  jpmxcfs web", "  jpmxcfs web token add backup --read-only"})
@@ -41,7 +39,7 @@ public final class WebCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        String link = loginLink(mountPoint.path());
+        String link = LoginLink.of(mountPoint.path());
         if (json.isWanted()) {
             json.print(new Login(link, OpenSecrets.CODE_VALID.toSeconds()));
             return;
@@ -49,25 +47,8 @@ public final class WebCommand extends PrintingCommand {
         out.println(link);
         // Not on the output: scripts take that for the link.
         err.println(
-                "open it within %s minutes; it works once, and gives root access to the web UI"
+                "open it within %s minutes; it works once, and gives full access to the web UI"
                         .formatted(OpenSecrets.CODE_VALID.toMinutes()));
-    }
-
-    private static String loginLink(Path mountPoint) throws IOException {
-        LiveMount mount = LiveMount.at(mountPoint);
-        if (mount.status().web() == null) {
-            if (DemoDirectory.ofMount(mountPoint).isPresent()) {
-                throw new UserException(
-                        mountPoint
-                                + ": a demo serves no web UI; see the option --web in 'jpmxcfs mount --help'");
-            }
-            throw new UserException(
-                    "%s: its daemon serves no web UI; run %s"
-                            .formatted(mountPoint, mount.commands().restartWith("--web")));
-        }
-        String code = Secret.next(new SecureRandom());
-        int self = (int) ProcessHandle.current().pid();
-        return mount.ask(new Request.AllowLogin(Secret.hash(code), self)).url() + "/login#" + code;
     }
 
     @Command(

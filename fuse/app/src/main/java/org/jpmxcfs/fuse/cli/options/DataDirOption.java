@@ -1,17 +1,20 @@
 package org.jpmxcfs.fuse.cli.options;
 
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
+import org.jpmxcfs.fuse.data.DaemonCommands;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.log.util.UserException;
+
+import picocli.CommandLine.Option;
+
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.jpmxcfs.fuse.cli.hosted.HostedRun;
-import org.jpmxcfs.fuse.data.DaemonCommands;
-import org.jpmxcfs.fuse.data.DataDirLock;
-import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.log.util.UserException;
-import picocli.CommandLine.Option;
 
 /** The directory where a node keeps its state. */
 public final class DataDirOption {
@@ -26,9 +29,14 @@ public final class DataDirOption {
                     "Directory of database and journal (default: " + DataDirOption.OF_SYSTEM + ").")
     private Path path; // null when it was not given
 
-    /** The directory that was given, otherwise the system's. */
+    /** The directory that was given, otherwise the {@linkplain DataDirectory#usual usual} one. */
     public DataDirectory directory() {
         return directory(path);
+    }
+
+    /** The directory that was given, otherwise this user's, which need not exist yet. */
+    public DataDirectory forDaemon() {
+        return isGiven() ? directory() : DataDirectory.of(DaemonUser.CURRENT);
     }
 
     boolean isGiven() {
@@ -51,14 +59,17 @@ public final class DataDirOption {
         if (mount.isPresent()) {
             return mount.get().data();
         }
-        return given == null && LiveMount.isSystemObserved()
+        return given == null
+                        && DataDirectory.usual().equals(DataDirectory.OF_SYSTEM)
+                        && LiveMount.isSystemObserved()
                 ? DataDirectory.OBSERVED
                 : directory(given);
     }
 
     private static DataDirectory directory(Path given) {
-        Path path = given == null ? Path.of(OF_SYSTEM) : given;
-        return new DataDirectory(path.toAbsolutePath().normalize());
+        return given == null
+                ? DataDirectory.usual()
+                : new DataDirectory(given.toAbsolutePath().normalize());
     }
 
     /** Work on the data directory of a stopped node. */

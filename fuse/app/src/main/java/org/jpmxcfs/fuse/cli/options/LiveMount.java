@@ -1,17 +1,6 @@
 package org.jpmxcfs.fuse.cli.options;
 
-import java.io.IOException;
-import java.net.SocketTimeoutException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.control.Request;
@@ -22,6 +11,7 @@ import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.DaemonWait;
 import org.jpmxcfs.fuse.machine.DemoDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
@@ -35,6 +25,19 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** A mount on this machine, or the place of a daemon without one, and the status of its daemon. */
 public record LiveMount(Path point, NodeStatus status) {
@@ -89,7 +92,7 @@ public record LiveMount(Path point, NodeStatus status) {
     static Optional<LiveMount> defaultMount() throws UserException {
         Optional<Path> around = MountPoints.above(HostedRun.workingDirectory());
         if (around.isEmpty()) {
-            around = DataDirLock.mountPoint(DataDirectory.OF_SYSTEM);
+            around = DataDirLock.mountPoint(DataDirectory.usual());
         }
         if (around.isEmpty()) {
             around =
@@ -113,9 +116,9 @@ public record LiveMount(Path point, NodeStatus status) {
      */
     static Path defaultNode() throws UserException {
         Path system = NodeConfig.Mount.POINT_OF_SYSTEM;
-        Optional<Path> demo = enclosingDemoMount();
-        if (demo.isPresent() || MountPoints.isMounted(system)) {
-            return demo.orElse(system);
+        Optional<Path> apart = enclosingDemoMount().or(LiveMount::mountOfOrdinaryUser);
+        if (apart.isPresent() || MountPoints.isMounted(system)) {
+            return apart.orElse(system);
         }
         if (hasOwnNode()) {
             return DataDirLock.mountPoint(DataDirectory.OF_SYSTEM).orElse(system);
@@ -136,6 +139,13 @@ public record LiveMount(Path point, NodeStatus status) {
             throw ambiguity(points);
         }
         return only.map(LiveMount::point).orElse(system);
+    }
+
+    /** The mount with the default data directory of this user, unless that is root. */
+    private static Optional<Path> mountOfOrdinaryUser() {
+        return DaemonUser.CURRENT.isRoot()
+                ? Optional.empty()
+                : DataDirLock.mountPoint(DataDirectory.of(DaemonUser.CURRENT));
     }
 
     /** Whether this machine is set up as a node, which may be stopped. */
@@ -394,8 +404,10 @@ public record LiveMount(Path point, NodeStatus status) {
     }
 
     public static UserException denial(Path point) {
+        int owner = MountPoints.userAt(point).orElse(DaemonUser.ROOT.uid());
         return new UserException(
-                point + ": this user may not read the status of this mount; run it as root",
+                "%s: this user may not read the status of this mount; run it as %s"
+                        .formatted(point, UserNames.nameOrId(owner)),
                 new AccessDeniedException(point.toString()));
     }
 

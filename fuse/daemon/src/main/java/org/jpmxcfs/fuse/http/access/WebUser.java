@@ -1,14 +1,13 @@
 package org.jpmxcfs.fuse.http.access;
 
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.log.model.Author;
 
 /** A user of the web interface: {@code root} after a login, else {@code token:NAME}. */
 public record WebUser(String name, boolean isReadOnly, Author by) {
     public static final String PAGE = "jpmxcfs-web";
 
-    private static final int ROOT = 0;
-
-    /** A user with a login link, which only root can create; {@code asker} has requested it. */
+    /** A user with a login link, which {@code asker} has requested through the daemon's socket. */
     public static WebUser loggedIn(Author asker) {
         return new WebUser("root", false, author(asker.loginUid(), PAGE));
     }
@@ -20,6 +19,7 @@ public record WebUser(String name, boolean isReadOnly, Author by) {
     }
 
     private static Author author(int loginUid, String program) {
-        return new Author(ROOT, loginUid, (int) ProcessHandle.current().pid(), program);
+        return new Author(
+                DaemonUser.CURRENT.uid(), loginUid, (int) ProcessHandle.current().pid(), program);
     }
 }

@@ -1,16 +1,18 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
-import java.nio.file.Path;
-import java.util.concurrent.atomic.LongAdder;
 import jnr.constants.platform.Errno;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Runtime;
 import jnr.ffi.types.size_t;
 import jnr.ffi.types.ssize_t;
-import org.jpmxcfs.fuse.machine.MountPoints;
+
+import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The open {@code /dev/fuse} of one mount. Each read and write is one message; channels of the JDK
@@ -78,7 +80,7 @@ class FuseDevice implements AutoCloseable {
                             + ": cannot be opened ("
                             + lastError()
                             + "); "
-                            + MountPoints.remedyForDevice());
+                            + MountAccess.remedyForDevice());
         }
         return new FuseDevice(descriptor);
     }

@@ -1,9 +1,8 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Optional;
 import jnr.constants.platform.Errno;
+
+import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.MountPoints.OwnMount;
 import org.jpmxcfs.fuse.mount.ChangeScope;
@@ -16,6 +15,10 @@ import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.TreeListeners;
 import org.jpmxcfs.transport.Sequencer;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Makes mounts that {@link KernelMount} serves, or takes over those of other processes.
@@ -166,7 +169,7 @@ public record KernelMounting(
                             + ": the kernel refused the mount ("
                             + refusal
                             + "); "
-                            + MountPoints.remedyForRefusal());
+                            + MountAccess.remedyForRefusal());
         }
         return OwnMount.at(resolved);
     }

@@ -5,14 +5,14 @@ import com.kenai.jffi.CallingConvention;
 import com.kenai.jffi.Invoker;
 import com.kenai.jffi.MemoryIO;
 import com.kenai.jffi.Type;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
+
 import jnr.ffi.BaseStruct;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 import jnr.ffi.Runtime;
 import jnr.ffi.Struct;
+
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.mount.libfuse2.LibFuse2.Operation;
 import org.jpmxcfs.fuse.mount.ops.Caller;
 import org.jpmxcfs.fuse.mount.ops.DirectoryEntry;
@@ -24,9 +24,14 @@ import org.jpmxcfs.fuse.mount.ops.TreeUsage;
 import org.jpmxcfs.log.model.Location;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import ru.serce.jnrfuse.struct.FileStat;
 import ru.serce.jnrfuse.struct.FuseOperations;
 import ru.serce.jnrfuse.struct.Statvfs;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Translates libfuse's calls into file operations. Every exception becomes an error number, because
@@ -74,7 +79,7 @@ final class FuseCalls {
     // collected.
     private final List<Object> alive = new ArrayList<>();
 
-    /** Serves {@code operations}; root and {@code ownerGid} own everything. */
+    /** Serves {@code operations}; this user and {@code ownerGid} own everything. */
     FuseCalls(LibFuse2 libfuse, TreeOperations operations, int ownerGid) {
         this.libfuse = libfuse;
         this.operations = operations;
@@ -91,7 +96,7 @@ final class FuseCalls {
         set(in.rmdir, (path, a, b, c, d) -> operations.remove(caller(), at(path)));
         set(in.rename, (path, to, b, c, d) -> operations.rename(caller(), at(path), at(to)));
         set(in.chmod, (path, mode, b, c, d) -> chmod(at(path), (int) mode));
-        set(in.chown, (path, uid, gid, c, d) -> operations.chown(at(path), (int) uid, (int) gid));
+        set(in.chown, (path, uid, gid, c, d) -> chown(at(path), (int) uid, (int) gid));
         set(in.truncate, (path, size, b, c, d) -> operations.truncate(caller(), at(path), size));
         set(in.utimens, (path, times, b, c, d) -> utimens(at(path), times));
         set(in.open, (path, file, b, c, d) -> open(at(path), file));
@@ -138,6 +143,7 @@ final class FuseCalls {
         MEMORY.putLong(stat + STAT.st_ino.offset(), status.inode);
         MEMORY.putInt(stat + STAT.st_mode.offset(), status.mode);
         MEMORY.putInt(stat + STAT.st_nlink.offset(), status.links);
+        MEMORY.putInt(stat + STAT.st_uid.offset(), DaemonUser.CURRENT.uid());
         MEMORY.putInt(stat + STAT.st_gid.offset(), ownerGid);
         MEMORY.putLong(stat + STAT.st_size.offset(), status.size);
         MEMORY.putInt(stat + STAT.st_blksize.offset(), TreeUsage.BLOCK_BYTES);
@@ -165,6 +171,12 @@ final class FuseCalls {
 
     private int chmod(Location at, int mode) {
         return operations.chmod(at, mode & PERMISSION_BITS);
+    }
+
+    /** The operations know the owner as root. */
+    private int chown(Location at, int uid, int gid) {
+        return operations.chown(
+                at, uid == DaemonUser.CURRENT.uid() ? DaemonUser.ROOT.uid() : uid, gid);
     }
 
     // The modification time is the second of two struct timespec.

@@ -1,8 +1,10 @@
 package org.jpmxcfs.fuse.mount.libfuse2;
 
-import java.nio.file.Path;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
+
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.MountPoints.OwnMount;
 import org.jpmxcfs.fuse.mount.ChangeScope;
@@ -11,16 +13,19 @@ import org.jpmxcfs.fuse.mount.RequestThreads;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.log.util.UserException;
 
+import java.nio.file.Path;
+
 /** A mounted file system in a session of libfuse. */
 public final class FuseMount implements Mount {
     /**
      * The kernel checks permissions. It caches names and attributes for a second, and drops them
      * when they are changed through the same mount. Writes have up to 128 KiB (big_writes). The
      * mount appears in /proc/mounts as {@code /dev/fuse} of type {@code fuse}, as health scripts
-     * for pmxcfs expect.
+     * for pmxcfs expect. Only root's mount lets other users in.
      */
     private static final String OPTIONS =
-            "fsname=/dev/fuse,allow_other,default_permissions,big_writes,use_ino,nonempty";
+            "fsname=/dev/fuse,default_permissions,big_writes,use_ino"
+                    + (DaemonUser.CURRENT.isRoot() ? ",allow_other,nonempty" : "");
 
     /**
      * If other nodes change the tree, the kernel looks up each name each time and takes the
@@ -90,7 +95,7 @@ public final class FuseMount implements Mount {
             throw new UserException(
                     mountPoint
                             + ": the kernel refused the mount; "
-                            + MountPoints.remedyForRefusal());
+                            + MountAccess.remedyForRefusal());
         }
         FuseMount mount = new FuseMount(libfuse, calls, threads, OwnMount.at(resolved), fuse);
         threads.start(STACK_BYTES, () -> mount.new Receiver());

@@ -1,18 +1,17 @@
 package org.jpmxcfs.fuse.cli.commands.cluster;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.http.access.OpenSecrets;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.DemoDirectory;
+import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
@@ -21,10 +20,20 @@ import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.RaftStatus;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
 
 @Command(
         name = "demo",
@@ -33,7 +42,10 @@ import picocli.CommandLine.Parameters;
             "The nodes are mounted at DIR/node1 to DIR/node3, listen only on loopback, and keep all"
                     + " their files in DIR. Run the command again to start the nodes that are down."
         },
-        footer = {"  jpmxcfs cluster demo /tmp/demo", "  jpmxcfs cluster demo /tmp/demo --stop"})
+        footer = {
+            "  jpmxcfs cluster demo /tmp/demo --web",
+            "  jpmxcfs cluster demo /tmp/demo --stop"
+        })
 final class ClusterDemoCommand extends PrintingCommand {
     private static final int SOCKET_PATH_BYTES_MAX = 106;
 
@@ -45,10 +57,20 @@ final class ClusterDemoCommand extends PrintingCommand {
     @Option(names = "--stop", description = "Stop and unmount all nodes. Their data is kept.")
     private boolean shouldStop;
 
+    @Option(
+            names = "--web",
+            description =
+                    "Let node3 serve the web UI on loopback, and print a link that logs you in.")
+    private boolean wantsWeb;
+
     @Mixin private JsonOption json;
 
-    /** A stopped demo has no leader and no nodes. */
-    private record DemoState(String directory, String leader, List<DemoNode> nodes) {}
+    /** A stopped demo has no leader and no nodes. Only {@code --web} gives a login link. */
+    private record DemoState(
+            String directory,
+            String leader,
+            List<DemoNode> nodes,
+            @JsonInclude(JsonInclude.Include.NON_NULL) String loginUrl) {}
 
     private record DemoNode(String name, String mountPoint, String dataDir, long processId) {
         static DemoNode of(NodeStatus status) {
@@ -60,11 +82,12 @@ final class ClusterDemoCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        if (!MountPoints.IS_ROOT) {
-            throw new UserException("the demo mounts file systems; run the command as root");
-        }
         DemoDirectory demo =
                 new DemoDirectory(MountPoints.withoutLinks(directory.toAbsolutePath().normalize()));
+        requireOwn(demo);
+        if (!shouldStop) {
+            MountAccess.require();
+        }
         if (!demo.exists()) {
             if (shouldStop) {
                 throw new UserException(
@@ -81,19 +104,32 @@ final class ClusterDemoCommand extends PrintingCommand {
                                                 demo.path()
                                                         + ": another 'cluster demo' command is running; wait until that command has ended"));
         try {
-            DemoCluster cluster = new DemoCluster(demo, this::note);
+            DemoCluster cluster = new DemoCluster(demo, wantsWeb, this::note);
             if (shouldStop) {
                 cluster.stop();
                 json.text()
                         .println(
                                 "The demo is stopped. To delete its data: rm -r "
                                         + ShellWord.of(demo.path()));
-                json.print(new DemoState(demo.path().toString(), null, List.of()));
+                json.print(new DemoState(demo.path().toString(), null, List.of(), null));
             } else {
-                print(demo, cluster.start());
+                List<NodeStatus> statuses = cluster.start();
+                print(
+                        demo,
+                        statuses,
+                        wantsWeb ? Optional.of(cluster.awaitLoginLink()) : Optional.empty());
             }
         } finally {
             Libc.close(lock);
+        }
+    }
+
+    private static void requireOwn(DemoDirectory demo) throws UserException {
+        int owner = DaemonUser.ownerOf(demo.runDir()).orElse(DaemonUser.CURRENT.uid());
+        if (owner != DaemonUser.CURRENT.uid()) {
+            throw new UserException(
+                    "%s holds the demo of %s; run the command as that user, or name a new directory"
+                            .formatted(demo.path(), UserNames.nameOrId(owner)));
         }
     }
 
@@ -119,15 +155,21 @@ final class ClusterDemoCommand extends PrintingCommand {
         }
     }
 
-    /** Root writes files with known names here, so no other user may place links among them. */
+    /**
+     * The daemons write files with known names here, so no other user may place links among them.
+     */
     private static void create(DemoDirectory demo) throws IOException {
         Path path = demo.path();
         var mode =
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.createDirectories(path, mode);
-        if (!Files.getAttribute(path, "unix:uid").equals(0)
+        try {
+            Files.createDirectories(path, mode);
+        } catch (AccessDeniedException denied) {
+            throw refusal(path, "cannot be created by this user");
+        }
+        if (!DaemonUser.CURRENT.owns(path)
                 || ((int) Files.getAttribute(path, "unix:mode") & 0022) != 0) {
-            throw refusal(path, "is writable by other users than root");
+            throw refusal(path, "is writable by other users");
         }
         Files.createDirectories(demo.runDir(), mode);
     }
@@ -137,14 +179,16 @@ final class ClusterDemoCommand extends PrintingCommand {
                 "%s %s; name a new directory for the demo".formatted(path, reason));
     }
 
-    private void print(DemoDirectory demo, List<NodeStatus> statuses) throws UserException {
+    private void print(DemoDirectory demo, List<NodeStatus> statuses, Optional<String> link)
+            throws UserException {
         String leader = ((RaftStatus) statuses.get(statuses.size() - 1).order().cluster()).leader();
         if (json.isWanted()) {
             json.print(
                     new DemoState(
                             demo.path().toString(),
                             leader,
-                            statuses.stream().map(DemoNode::of).toList()));
+                            statuses.stream().map(DemoNode::of).toList(),
+                            link.orElse(null)));
             return;
         }
         List<String> followers =
@@ -173,17 +217,17 @@ final class ClusterDemoCommand extends PrintingCommand {
                                 followers.get(0),
                                 followers.get(1),
                                 program()));
+        link.ifPresent(
+                url ->
+                        out.printf(
+                                "Watch the nodes in the web UI. This link works once, within %d minutes:%n  %s%n",
+                                OpenSecrets.CODE_VALID.toMinutes(), url));
     }
 
     /** The word that starts this program in a shell. In a clone it is not on the PATH. */
     private static String program() throws UserException {
         Path launcher = ServiceUnit.launcher();
-        Optional<Path> onPath =
-                Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
-                        .map(entry -> Path.of(entry, "jpmxcfs"))
-                        .filter(Files::isExecutable)
-                        .findFirst()
-                        .map(MountPoints::resolved);
+        Optional<Path> onPath = ProgramRun.onPath("jpmxcfs").map(MountPoints::resolved);
         return onPath.equals(Optional.of(launcher)) ? "jpmxcfs" : ShellWord.of(launcher);
     }
 }

@@ -1,5 +1,25 @@
 package org.jpmxcfs.fuse.cli.commands.cluster;
 
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.cli.options.Converters;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.LoginLink;
+import org.jpmxcfs.fuse.cli.text.ErrorLines;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.fuse.machine.DemoDirectory;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.RaftStatus;
+import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.ipc.RunningProcess;
+
+import picocli.CommandLine;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,36 +34,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jpmxcfs.fuse.author.Processes;
-import org.jpmxcfs.fuse.cli.options.Converters;
-import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.text.ErrorLines;
-import org.jpmxcfs.fuse.data.DataDirLock;
-import org.jpmxcfs.fuse.machine.DemoDirectory;
-import org.jpmxcfs.fuse.machine.MountPoints;
-import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
-import org.jpmxcfs.fuse.status.NodeStatus;
-import org.jpmxcfs.fuse.status.RaftStatus;
-import org.jpmxcfs.log.DurableFiles;
-import org.jpmxcfs.log.util.FileTree;
-import org.jpmxcfs.log.util.Polling;
-import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.transport.ipc.RunningProcess;
-import picocli.CommandLine;
 
 /** Starts and stops the nodes of a demo, with the commands that an administrator would type. */
 final class DemoCluster {
     private static final Duration WAIT_MAX = Duration.ofMinutes(5);
     private static final String FIRST = DemoDirectory.NODES.get(0);
 
+    /** It is not the first leader, so its web UI shows the loss of that one. */
+    private static final String WEB_NODE = DemoDirectory.NODES.get(2);
+
     private final DemoDirectory demo;
+    private final boolean wantsWeb;
     private final Consumer<String> progress;
     private final Map<String, ProcessHandle> daemons = new HashMap<>();
     private final List<Integer> ports = new ArrayList<>();
 
     /** The caller holds the lock of the demo. */
-    DemoCluster(DemoDirectory demo, Consumer<String> progress) {
+    DemoCluster(DemoDirectory demo, boolean wantsWeb, Consumer<String> progress) {
         this.demo = demo;
+        this.wantsWeb = wantsWeb;
         this.progress = progress;
     }
 
@@ -51,6 +60,9 @@ final class DemoCluster {
     List<NodeStatus> start() throws IOException {
         if (Files.notExists(demo.completeMarker())) {
             create();
+        }
+        if (wantsWeb && statusOf(WEB_NODE).filter(now -> now.web() != null).isEmpty()) {
+            stop(WEB_NODE); // the web UI is an option of the start
         }
         for (String node : DemoDirectory.NODES) {
             mountIfDown(node);
@@ -62,24 +74,39 @@ final class DemoCluster {
         return statuses;
     }
 
+    /** Waits for the web UI, whose process has a low priority, and returns a login link. */
+    String awaitLoginLink() throws IOException {
+        Polling.await(
+                WAIT_MAX, () -> statusOf(WEB_NODE).filter(DemoCluster::servesWeb).isPresent());
+        return LoginLink.of(demo.mountPoint(WEB_NODE));
+    }
+
+    private static boolean servesWeb(NodeStatus status) {
+        return status.web() != null && !status.web().url().isEmpty();
+    }
+
     /** Stops all daemons, and detaches the mounts of killed ones. The data is kept. */
     void stop() throws IOException {
         for (String node : DemoDirectory.NODES) {
-            Optional<ProcessHandle> running = daemonOf(node);
-            if (running.isPresent()) {
-                ProcessHandle daemon = running.get();
-                daemon.destroy();
-                if (!Polling.await(WAIT_MAX, () -> !RunningProcess.isThere(daemon.pid()))) {
-                    throw new UserException(
-                            "%s has not stopped within %d s; run 'kill -9 %d', then repeat this command"
-                                    .formatted(node, WAIT_MAX.toSeconds(), daemon.pid()));
-                }
-            }
-            if (MountPoints.isOurs(demo.mountPoint(node))) {
-                MountPoints.detach(demo.mountPoint(node));
-            }
-            Files.deleteIfExists(demo.pidFile(node));
+            stop(node);
         }
+    }
+
+    private void stop(String node) throws IOException {
+        Optional<ProcessHandle> running = daemonOf(node);
+        if (running.isPresent()) {
+            ProcessHandle daemon = running.get();
+            daemon.destroy();
+            if (!Polling.await(WAIT_MAX, () -> !RunningProcess.isThere(daemon.pid()))) {
+                throw new UserException(
+                        "%s has not stopped within %d s; run 'kill -9 %d', then repeat this command"
+                                .formatted(node, WAIT_MAX.toSeconds(), daemon.pid()));
+            }
+        }
+        if (MountPoints.isOurs(demo.mountPoint(node))) {
+            MountPoints.detach(demo.mountPoint(node));
+        }
+        Files.deleteIfExists(demo.pidFile(node));
     }
 
     /** Discards what an interrupted run has left, since an invitation works only once. */
@@ -149,6 +176,9 @@ final class DemoCluster {
                         .redirectInput(new File("/dev/null"))
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(demo.log(node).toFile()));
+        if (wantsWeb && node.equals(WEB_NODE)) {
+            daemon.command().add("--web=127.0.0.1:" + LoopbackPort.free(ports));
+        }
         daemon.environment().remove("NOTIFY_SOCKET"); // it would act as the machine's service
         daemon.environment().put("JPMXCFS_CRASH_DIR", demo.runDir().resolve("crashes").toString());
         return daemon.start().toHandle();
@@ -170,6 +200,7 @@ final class DemoCluster {
         }
         // The launcher's subshells have its arguments, too.
         return ProcessHandle.allProcesses()
+                .filter(DaemonUser.CURRENT::runs)
                 .filter(process -> isStartedFor(node, process))
                 .filter(
                         process ->
