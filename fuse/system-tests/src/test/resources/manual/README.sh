@@ -3,6 +3,3 @@
 bench/run() { "${checkout:?}/bench/run" "$@"; }
 
 before() { [[ $1 != 'echo two '* ]] || await_writable /tmp/demo/node2; }
-
-# The first command of the page.
-fuse/bin/jpmxcfs mount /mnt/pve

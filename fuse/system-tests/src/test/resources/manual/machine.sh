@@ -32,6 +32,33 @@ install_service() {
     ln -sf /usr/lib/systemd/system/jpmxcfs.service /etc/systemd/system/pve-cluster.service
 }
 
+# Continues as the ordinary user alice, in her home directory, until `exit`. The device gets the mode that udev gives it.
+log_in_as_user() {
+    local closed=$checkout/fuse/target
+    if [[ ! -d /mnt/alice ]]; then
+        # The program stays visible, also below a directory that only root may enter.
+        mount --mkdir --bind "$closed" /dev/shm/.target
+        while [[ $closed ]] && ! setpriv --reuid=4242 --regid=4242 --clear-groups test -x "$closed"; do
+            closed=${closed%/*}
+        done
+        if [[ $closed != "$checkout/fuse/target" ]]; then
+            mount -t tmpfs -o mode=755 none "$closed/$(cut -d / -f 2 <<<"${checkout#"$closed"}/fuse")"
+            mount --mkdir --bind /dev/shm/.target "$checkout/fuse/target"
+        fi
+        mknod -m 666 /run/fuse c 10 229 && mount --bind /run/fuse /dev/fuse
+        echo 'alice:x:4242:4242::/mnt/alice:/bin/bash' >>/etc/passwd
+        echo 'alice:x:4242:' >>/etc/group
+        install -d -o alice -g alice /mnt/alice
+        cp -a /root/fuse /mnt/alice/
+    fi
+    export -f before await_writable
+    (
+        echo 4242 2>/dev/null >/proc/self/loginuid || true
+        cd /mnt/alice &&
+            exec setpriv --reuid=alice --regid=alice --clear-groups env -u XDG_RUNTIME_DIR -u XDG_STATE_HOME HOME=/mnt/alice bash
+    )
+}
+
 # These machines have no systemd, so the service's daemon is started directly.
 systemctl() {
     case "$*" in

@@ -1,5 +1,8 @@
 package org.jpmxcfs.fuse.testing;
 
+import org.jpmxcfs.log.Prerequisites;
+import org.jpmxcfs.transport.ipc.RunningProcess;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -7,8 +10,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jpmxcfs.log.Prerequisites;
-import org.jpmxcfs.transport.ipc.RunningProcess;
 
 /**
  * Directories below fuse/target/it in which tests mount. What an earlier run that was interrupted
@@ -58,7 +59,7 @@ public final class Workplace {
     /** Where something is mounted now. */
     public static List<Path> mounts() throws IOException {
         return Files.readAllLines(MOUNTS, StandardCharsets.ISO_8859_1).stream()
-                .map(line -> Path.of(line.split(" ")[1]))
+                .map(line -> Path.of(line.split(" ")[1].replace("\\040", " ")))
                 .toList();
     }
 

@@ -5,13 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.Iterator;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -19,6 +12,14 @@ import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Makes clusters on one machine, by the commands that the program advises, as printed. */
 class FirstClusterIT {
@@ -83,10 +84,12 @@ class FirstClusterIT {
         assertRefused("another 'cluster demo'", "jpmxcfs cluster demo /tmp/d");
         type("kill -9 $!; wait $!; true");
 
-        String json = type("jpmxcfs cluster demo /tmp/d --json 2>/dev/null");
+        String json = type("jpmxcfs cluster demo /tmp/d --web --json 2>/dev/null");
 
         assertEquals(
                 3, StatusJson.parse(json.getBytes(StandardCharsets.UTF_8)).get("nodes").size());
+        type("curl -fsS " + find("http://127.0.0.1:\\d+/login(?=#\\S{40})", json));
+        assertRefused("'jpmxcfs cluster demo /tmp/d --web'", "jpmxcfs web --mount=/tmp/d/node1");
         assertRefused("/etc/pve: this node is not in a cluster", "jpmxcfs cluster status");
         type("(cd /tmp/d/node2 && jpmxcfs cluster status)");
         assertRefused(
@@ -184,8 +187,7 @@ class FirstClusterIT {
     }
 
     private void assertRefused(String reason, String command) throws IOException {
-        CommandRun run = attempt(command);
-        assertTrue(run.status() != 0 && run.out().contains(reason), command + ": " + run);
+        machines.requireRefusal(Example.FIRST_MACHINE, reason, command);
     }
 
     private String type(String command) throws IOException {

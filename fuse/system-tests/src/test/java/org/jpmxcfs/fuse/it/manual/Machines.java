@@ -1,14 +1,19 @@
 package org.jpmxcfs.fuse.it.manual;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
-import org.jpmxcfs.fuse.it.Daemon;
-import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.fuse.testing.Until;
 
 /**
  * Fresh machines on one network, each a root shell in namespaces of its own. A machine starts with
@@ -37,10 +42,31 @@ final class Machines implements AutoCloseable {
 
     /** Types a command. Standard error is part of the output, as on a terminal. */
     CommandRun type(String machine, String command) throws IOException {
+        return run(shellOf(machine), command);
+    }
+
+    /** Types a command that must fail, and say a reason. */
+    void requireRefusal(String machine, String reason, String command) throws IOException {
+        CommandRun run = type(machine, command);
+        assertTrue(run.status() != 0 && run.out().contains(reason), command + ": " + run);
+    }
+
+    /** Lets the ordinary user alice type the next commands, in her home directory. */
+    void logInAsUser(String machine) throws IOException {
+        Prerequisites.requireProgram("fusermount", "fuse3");
+        send(shellOf(machine), "log_in_as_user");
+    }
+
+    /** Returns from {@link #logInAsUser} to root's shell. */
+    void logOut(String machine) throws IOException {
+        send(shellOf(machine), "exit");
+    }
+
+    private Process shellOf(String machine) throws IOException {
         if (!shells.containsKey(machine)) {
             boot(machine);
         }
-        return run(shells.get(machine), command);
+        return shells.get(machine);
     }
 
     private void boot(String machine) throws IOException {
@@ -65,12 +91,11 @@ final class Machines implements AutoCloseable {
     }
 
     private CommandRun run(Process shell, String command) throws IOException {
-        Path output = Files.createTempFile(directory, "output", "");
-        Path status = Files.createTempFile(directory, "status", "");
-        String line = "{ %s\n} </dev/null >'%s' 2>&1; echo $? >'%s'\n";
-        shell.getOutputStream()
-                .write(line.formatted(command, output, status).getBytes(StandardCharsets.UTF_8));
-        shell.getOutputStream().flush();
+        Path output = fileForAnyUser("output");
+        Path status = fileForAnyUser("status");
+        send(
+                shell,
+                "{ %s\n} </dev/null >'%s' 2>&1; echo $? >'%s'".formatted(command, output, status));
         Until.holds("the end of " + command, () -> Files.size(status) > 0 || !shell.isAlive());
         if (Files.size(status) == 0) {
             throw new AssertionError(
@@ -78,6 +103,17 @@ final class Machines implements AutoCloseable {
         }
         int exitStatus = Integer.parseInt(Files.readString(status).strip());
         return new CommandRun(exitStatus, Files.readString(output), "");
+    }
+
+    private Path fileForAnyUser(String prefix) throws IOException {
+        return Files.setPosixFilePermissions(
+                Files.createTempFile(directory, prefix, ""),
+                PosixFilePermissions.fromString("rw-rw-rw-"));
+    }
+
+    private static void send(Process shell, String line) throws IOException {
+        shell.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        shell.getOutputStream().flush();
     }
 
     /** Powers the machines off: their processes, mounts and files go with their namespaces. */

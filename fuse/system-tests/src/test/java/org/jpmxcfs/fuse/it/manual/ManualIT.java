@@ -3,6 +3,14 @@ package org.jpmxcfs.fuse.it.manual;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.fuse.testing.Workplace;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,13 +20,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.fuse.testing.Until;
-import org.jpmxcfs.fuse.testing.Workplace;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Types the {@code console} blocks of each page on fresh machines, and compares the output with the
@@ -42,11 +43,19 @@ class ManualIT {
     private final ChangeNames names = new ChangeNames();
     private String token = "TOKEN";
     private boolean isMountForObserver; // see observed-node.sh
+    private boolean isOrdinaryUser;
 
     @Test
     @Tag("short")
-    void shouldPrintWhatTheReadmeShows() throws IOException {
+    void shouldPrintWhatTheReadmeShowsToAnOrdinaryUser() throws IOException {
+        isOrdinaryUser = true;
         typeAndCompare(Pages.README, withoutBenchmarks(Pages.README), Likeness.ONE_MACHINE);
+    }
+
+    @Test
+    void shouldPrintWhatTheTourShowsToAnOrdinaryUser() throws IOException {
+        isOrdinaryUser = true;
+        typeAndCompare(Pages.TOUR, withoutBenchmarks(Pages.TOUR), Likeness.ONE_MACHINE);
     }
 
     @ParameterizedTest
@@ -73,6 +82,9 @@ class ManualIT {
                 Machines.SCRIPTS.resolve(page.getFileName().toString().replace(".md", ".sh"));
 
         try (Machines machines = new Machines(Workplace.fresh(ManualIT.class), preparation)) {
+            if (isOrdinaryUser) {
+                machines.logInAsUser(Example.FIRST_MACHINE);
+            }
             int shift = 0;
             for (Example example : examples) {
                 CommandRun run = type(machines, example, likeness);
@@ -129,6 +141,9 @@ class ManualIT {
     }
 
     private CommandRun normalized(CommandRun run) {
+        if (isOrdinaryUser) { // the pages show root as the author
+            return new CommandRun(run.status(), run.out().replaceAll("(?<!/)alice", "root"), "");
+        }
         if (!isMountForObserver) {
             return run;
         }

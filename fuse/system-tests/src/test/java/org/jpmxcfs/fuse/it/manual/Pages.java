@@ -12,6 +12,7 @@ final class Pages {
     static final int WIDTH = 120;
 
     static final Path README = Path.of("../../README.md");
+    static final Path TOUR = README.resolveSibling("docs/guide/00-tour.md");
 
     private Pages() {}
 

@@ -1,0 +1,75 @@
+package org.jpmxcfs.fuse.it.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import org.jpmxcfs.fuse.testing.Workplace;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The daemon of a user other than root, beside the machine's own. */
+class OrdinaryUserIT {
+    private static final String MACHINE = Example.FIRST_MACHINE;
+
+    @AutoClose private Machines machines;
+
+    @BeforeEach
+    void prepare() throws IOException {
+        machines = new Machines(Workplace.fresh(OrdinaryUserIT.class), Path.of("/nonexistent"));
+    }
+
+    @Test
+    void shouldKeepTheDaemonsOfRootAndOfAUserApart() throws IOException {
+        machines.logInAsUser(MACHINE);
+        type("jpmxcfs mount ~/pve && echo private >pve/user-file");
+        assertEquals("alice alice 640\n", type("stat -c '%U %G %a' pve/user-file"));
+        type("chown alice pve/user-file && test -f .local/state/jpmxcfs/data/config.db");
+        type("test -S .local/state/jpmxcfs/run/jpmxcfs/mnt-alice-pve.socket");
+        assertFalse(type("cat /proc/net/unix").contains("pve2"));
+
+        machines.logOut(MACHINE);
+        assertRefused("Permission denied", "cat /mnt/alice/pve/user-file");
+        assertRefused("/etc/pve: jpmxcfs is not mounted", "jpmxcfs health");
+        assertRefused("run it as alice", "jpmxcfs log --mount=/mnt/alice/pve");
+        type("jpmxcfs mount && echo production >/etc/pve/root-file");
+
+        machines.logInAsUser(MACHINE);
+        assertRefused("Permission denied", "cat /etc/pve/root-file");
+        assertRefused("run it as root", "jpmxcfs log --add=forged --mount=/etc/pve");
+        assertRefused("run it as root", "jpmxcfs umount --lazy /etc/pve");
+        assertEquals("private\n", type("jpmxcfs show user-file --at=now"));
+        type("jpmxcfs umount && ! grep alice/pve /proc/mounts");
+
+        machines.logOut(MACHINE);
+        assertEquals("production\n", type("cat /etc/pve/root-file"));
+    }
+
+    @Test
+    void shouldLeaveNoDataDirectoryIfTheMountCannotWork() throws IOException {
+        type("mkdir /mnt/foreign");
+        assertRefused("--cap-add SYS_ADMIN", "setpriv --bounding-set=-sys_admin jpmxcfs mount");
+        type("test ! -e /var/lib/pve-cluster");
+
+        machines.logInAsUser(MACHINE);
+        assertRefused("jpmxcfs mount ~/pve", "jpmxcfs mount");
+        assertRefused("a directory that you own", "jpmxcfs mount /mnt/foreign");
+        machines.logOut(MACHINE);
+        type("chmod 600 /run/fuse");
+        machines.logInAsUser(MACHINE);
+        assertRefused("/dev/fuse: cannot be opened", "jpmxcfs cluster demo ~/demo");
+
+        type("test ! -e .local/state/jpmxcfs/data && test ! -e demo");
+    }
+
+    private void assertRefused(String reason, String command) throws IOException {
+        machines.requireRefusal(MACHINE, reason, command);
+    }
+
+    private String type(String command) throws IOException {
+        return machines.type(MACHINE, command).requireSuccess().out();
+    }
+}
