@@ -1,10 +1,9 @@
 package org.jpmxcfs.fuse.author;
 
-import org.jpmxcfs.fuse.machine.libc.Libc;
-
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.jpmxcfs.fuse.machine.libc.Libc;
 
 /** Names of this machine's users, each looked up once. Safe to use from any thread. */
 public final class UserNames {

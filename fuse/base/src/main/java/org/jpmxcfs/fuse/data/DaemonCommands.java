@@ -1,16 +1,15 @@
 package org.jpmxcfs.fuse.data;
 
-import org.jpmxcfs.fuse.machine.DemoDirectory;
-import org.jpmxcfs.fuse.machine.ShellWord;
-import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
-import org.jpmxcfs.fuse.machine.systemd.Systemctl;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.machine.DemoDirectory;
+import org.jpmxcfs.fuse.machine.ShellWord;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 
 /** The commands that start and stop a daemon, as this machine runs it. Remedies quote them. */
 public final class DaemonCommands {

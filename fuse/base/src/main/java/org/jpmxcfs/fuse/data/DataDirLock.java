@@ -1,17 +1,5 @@
 package org.jpmxcfs.fuse.data;
 
-import org.jpmxcfs.fuse.author.Processes;
-import org.jpmxcfs.fuse.machine.DaemonSockets;
-import org.jpmxcfs.fuse.machine.DaemonUser;
-import org.jpmxcfs.fuse.machine.MountPoints;
-import org.jpmxcfs.fuse.machine.libc.Libc;
-import org.jpmxcfs.log.FileIdentity;
-import org.jpmxcfs.log.chronicle.ChronicleJournal;
-import org.jpmxcfs.log.chronicle.SystemError;
-import org.jpmxcfs.log.util.FailureText;
-import org.jpmxcfs.log.util.FileTree;
-import org.jpmxcfs.log.util.UserException;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -30,6 +18,17 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.SystemError;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.UserException;
 
 /**
  * Keeps a data directory to one process. It locks the file that pmxcfs locks, and the directory

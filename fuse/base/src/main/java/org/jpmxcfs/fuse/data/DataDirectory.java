@@ -1,17 +1,16 @@
 package org.jpmxcfs.fuse.data;
 
-import org.jpmxcfs.fuse.archive.ArchiveFiles;
-import org.jpmxcfs.fuse.machine.DaemonUser;
-import org.jpmxcfs.log.DatedCopy;
-import org.jpmxcfs.log.chronicle.JournalFiles;
-import org.jpmxcfs.materializer.history.HistoryIndex;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.ArchiveFiles;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.chronicle.JournalFiles;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 
 /** The directory where a node keeps its state: the one place that knows the names of its files. */
 public record DataDirectory(Path path) {

@@ -1,15 +1,14 @@
 package org.jpmxcfs.fuse.data;
 
+import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.Backups;
-
-import java.io.IOException;
-import java.nio.file.AtomicMoveNotSupportedException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /**
  * The history of a machine that changes between pmxcfs with an observer and this program in its

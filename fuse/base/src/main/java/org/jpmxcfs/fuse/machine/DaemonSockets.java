@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.machine;
 
-import org.jpmxcfs.log.util.Sha256;
-
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.jpmxcfs.log.util.Sha256;
 
 /** Where daemons have their sockets. Each is named after the mount point of its tree. */
 public final class DaemonSockets {

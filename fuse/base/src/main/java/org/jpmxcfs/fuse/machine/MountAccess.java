@@ -1,14 +1,12 @@
 package org.jpmxcfs.fuse.machine;
 
-import jnr.constants.platform.Errno;
-
-import org.jpmxcfs.fuse.machine.libc.Libc;
-import org.jpmxcfs.log.util.UserException;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import jnr.constants.platform.Errno;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.util.UserException;
 
 /**
  * The right of this process to mount and unmount. Root makes the system calls itself; another user

@@ -1,11 +1,5 @@
 package org.jpmxcfs.fuse.machine;
 
-import org.jpmxcfs.log.chronicle.SystemError;
-import org.jpmxcfs.log.util.FileTree;
-import org.jpmxcfs.log.util.UserException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jpmxcfs.log.chronicle.SystemError;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.UserException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks, creates and clears mount points, and detaches mounts. */
 public final class MountPoints {

@@ -3,11 +3,6 @@ package org.jpmxcfs.fuse.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.jpmxcfs.fuse.testing.Checkout;
-import org.jpmxcfs.fuse.testing.CommandRun;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -15,6 +10,10 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.testing.Checkout;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Compares what {@code apt purge} deletes with the names that {@link DataDirectory} knows. */
 class PurgeListTest {

@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.testing;
 
-import org.jpmxcfs.log.Prerequisites;
-import org.jpmxcfs.transport.ipc.RunningProcess;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,6 +7,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.Prerequisites;
+import org.jpmxcfs.transport.ipc.RunningProcess;
 
 /**
  * Directories below fuse/target/it in which tests mount. What an earlier run that was interrupted

@@ -1,12 +1,11 @@
 package org.jpmxcfs.fuse.node;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.MountPoints;
-
-import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Decides which of pmxcfs's resources on the machine a daemon may use. Each exists only once, so

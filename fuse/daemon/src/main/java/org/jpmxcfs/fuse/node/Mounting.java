@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.node;
 
+import java.io.IOException;
 import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.Mount;
@@ -7,8 +8,6 @@ import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.mount.libfuse2.FuseMount;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
 
 /**
  * Mounts by the binding that is asked for.

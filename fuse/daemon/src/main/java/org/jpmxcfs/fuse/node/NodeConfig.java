@@ -1,5 +1,10 @@
 package org.jpmxcfs.fuse.node;
 
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Engine;
@@ -7,12 +12,6 @@ import org.jpmxcfs.fuse.data.StorageSettings;
 import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
-
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.time.LocalTime;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * The settings of a daemon.

@@ -1,5 +1,10 @@
 package org.jpmxcfs.fuse.node;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -18,12 +23,6 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.TreeListeners;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /** The mount of a node, and the state of its mount point before and after. */
 final class NodeMount implements AutoCloseable {

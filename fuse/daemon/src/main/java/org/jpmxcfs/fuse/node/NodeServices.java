@@ -1,5 +1,16 @@
 package org.jpmxcfs.fuse.node;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.control.ControlServer;
@@ -46,18 +57,6 @@ import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.qb.QbConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * What a daemon offers: the mount and the interface for Proxmox's tools, its socket, metrics, the

@@ -1,5 +1,12 @@
 package org.jpmxcfs.fuse.trial;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
@@ -12,14 +19,6 @@ import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.TreeListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Follows the cluster's trial in the daemon of each node, and undoes it when its time is over. Each

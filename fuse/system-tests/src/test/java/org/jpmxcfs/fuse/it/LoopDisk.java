@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.it;
 
-import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.log.Prerequisites;
-
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -12,6 +9,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.Prerequisites;
 
 /** A file system of its own in a file, which can be filled, frozen, and lose its power. */
 public final class LoopDisk implements AutoCloseable {

@@ -1,5 +1,11 @@
 package org.jpmxcfs.fuse.cli.commands;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -40,17 +46,9 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.Durability;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * {@code jpmxcfs mount}: the daemon. It stays in the foreground; without {@code -f} the launcher
@@ -63,7 +61,7 @@ import java.util.function.Supplier;
             "On a witness or standby of a cluster, serve the cluster without a mount.",
             "Only the machine's own daemon, at /etc/pve or else with the default data directory,"
                     + " serves Proxmox's tools and uses Corosync, unless an option asks for it.",
-            "A user other than root gets a private mount, with its data in ~/.local/state/jpmxcfs/data."
+            "A user other than root gets a private mount, whose default data directory is%n~/.local/state/jpmxcfs/data."
         },
         footer = {
             "  jpmxcfs mount /mnt/pve",

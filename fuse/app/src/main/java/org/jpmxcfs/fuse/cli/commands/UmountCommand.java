@@ -1,7 +1,12 @@
 package org.jpmxcfs.fuse.cli.commands;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import jnr.constants.platform.Errno;
-
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeMountOption;
@@ -17,17 +22,9 @@ import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.ipc.RunningProcess;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 
 @Command(
         name = "umount",

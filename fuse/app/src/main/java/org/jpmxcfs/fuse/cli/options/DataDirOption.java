@@ -1,20 +1,18 @@
 package org.jpmxcfs.fuse.cli.options;
 
-import org.jpmxcfs.fuse.cli.hosted.HostedRun;
-import org.jpmxcfs.fuse.data.DaemonCommands;
-import org.jpmxcfs.fuse.data.DataDirLock;
-import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.machine.DaemonUser;
-import org.jpmxcfs.log.util.UserException;
-
-import picocli.CommandLine.Option;
-
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
+import org.jpmxcfs.fuse.data.DaemonCommands;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.log.util.UserException;
+import picocli.CommandLine.Option;
 
 /** The directory where a node keeps its state. */
 public final class DataDirOption {

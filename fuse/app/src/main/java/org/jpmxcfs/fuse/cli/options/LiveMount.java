@@ -1,5 +1,17 @@
 package org.jpmxcfs.fuse.cli.options;
 
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.control.ControlClient;
@@ -25,19 +37,6 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
-
-import java.io.IOException;
-import java.net.SocketTimeoutException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /** A mount on this machine, or the place of a daemon without one, and the status of its daemon. */
 public record LiveMount(Path point, NodeStatus status) {

@@ -1,14 +1,13 @@
 package org.jpmxcfs.fuse.cli.options;
 
-import org.jpmxcfs.fuse.control.Request;
-import org.jpmxcfs.fuse.http.access.Secret;
-import org.jpmxcfs.fuse.machine.DemoDirectory;
-import org.jpmxcfs.log.util.UserException;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.http.access.Secret;
+import org.jpmxcfs.fuse.machine.DemoDirectory;
+import org.jpmxcfs.log.util.UserException;
 
 /** Links that log a browser in to the web UI of a node. Each works once. */
 public final class LoginLink {

@@ -1,13 +1,5 @@
 package org.jpmxcfs.fuse.history.mail;
 
-import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeHead;
-import org.jpmxcfs.fuse.history.change.ChangeWords;
-import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
-import org.jpmxcfs.fuse.history.change.ChangedObject;
-import org.jpmxcfs.fuse.history.view.Coverage;
-import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,6 +10,13 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 
 /**
  * The changes in a mail. Repeats by one author become one line with a count, so that a busy script

@@ -1,18 +1,16 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
+import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
 import jnr.constants.platform.Errno;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Runtime;
 import jnr.ffi.types.size_t;
 import jnr.ffi.types.ssize_t;
-
 import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.nio.file.Path;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The open {@code /dev/fuse} of one mount. Each read and write is one message; channels of the JDK

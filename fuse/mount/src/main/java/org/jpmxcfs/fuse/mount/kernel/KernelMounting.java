@@ -1,7 +1,9 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import jnr.constants.platform.Errno;
-
 import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.MountPoints.OwnMount;
@@ -15,10 +17,6 @@ import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.TreeListeners;
 import org.jpmxcfs.transport.Sequencer;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Makes mounts that {@link KernelMount} serves, or takes over those of other processes.

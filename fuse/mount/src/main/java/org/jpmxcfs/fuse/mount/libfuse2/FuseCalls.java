@@ -5,13 +5,14 @@ import com.kenai.jffi.CallingConvention;
 import com.kenai.jffi.Invoker;
 import com.kenai.jffi.MemoryIO;
 import com.kenai.jffi.Type;
-
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import jnr.ffi.BaseStruct;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 import jnr.ffi.Runtime;
 import jnr.ffi.Struct;
-
 import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.mount.libfuse2.LibFuse2.Operation;
 import org.jpmxcfs.fuse.mount.ops.Caller;
@@ -24,14 +25,9 @@ import org.jpmxcfs.fuse.mount.ops.TreeUsage;
 import org.jpmxcfs.log.model.Location;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
 import ru.serce.jnrfuse.struct.FileStat;
 import ru.serce.jnrfuse.struct.FuseOperations;
 import ru.serce.jnrfuse.struct.Statvfs;
-
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Translates libfuse's calls into file operations. Every exception becomes an error number, because

@@ -1,8 +1,8 @@
 package org.jpmxcfs.fuse.mount.libfuse2;
 
+import java.nio.file.Path;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
-
 import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.fuse.machine.MountPoints;
@@ -12,8 +12,6 @@ import org.jpmxcfs.fuse.mount.Mount;
 import org.jpmxcfs.fuse.mount.RequestThreads;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.log.util.UserException;
-
-import java.nio.file.Path;
 
 /** A mounted file system in a session of libfuse. */
 public final class FuseMount implements Mount {

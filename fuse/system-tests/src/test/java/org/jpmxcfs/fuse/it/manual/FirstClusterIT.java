@@ -5,14 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.fuse.testing.Until;
-import org.jpmxcfs.fuse.testing.Workplace;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,6 +12,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.fuse.testing.Workplace;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Makes clusters on one machine, by the commands that the program advises, as printed. */
 class FirstClusterIT {

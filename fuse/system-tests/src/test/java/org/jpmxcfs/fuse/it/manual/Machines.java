@@ -2,11 +2,6 @@ package org.jpmxcfs.fuse.it.manual;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.jpmxcfs.fuse.it.Daemon;
-import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.fuse.testing.Until;
-import org.jpmxcfs.log.Prerequisites;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
+import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
 
 /**
  * Fresh machines on one network, each a root shell in namespaces of its own. A machine starts with

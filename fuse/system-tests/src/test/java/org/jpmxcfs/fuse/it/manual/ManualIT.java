@@ -3,14 +3,6 @@ package org.jpmxcfs.fuse.it.manual;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.fuse.testing.Until;
-import org.jpmxcfs.fuse.testing.Workplace;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +12,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.fuse.testing.Workplace;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Types the {@code console} blocks of each page on fresh machines, and compares the output with the

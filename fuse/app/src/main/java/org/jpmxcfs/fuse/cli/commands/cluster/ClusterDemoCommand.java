@@ -1,7 +1,14 @@
 package org.jpmxcfs.fuse.cli.commands.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -20,20 +27,10 @@ import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.RaftStatus;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
-import java.util.Optional;
 
 @Command(
         name = "demo",

@@ -1,5 +1,19 @@
 package org.jpmxcfs.fuse.cli.commands.cluster;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -17,23 +31,7 @@ import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.ipc.RunningProcess;
-
 import picocli.CommandLine;
-
-import java.io.File;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Starts and stops the nodes of a demo, with the commands that an administrator would type. */
 final class DemoCluster {
