@@ -71,7 +71,7 @@ import picocli.CommandLine.TypeConversionException;
             "  jpmxcfs log --add='replacing a disk of node2'"
         })
 public final class LogCommand extends PrintingCommand implements ReadingCommand {
-    private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
+    private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(100);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final int ERROR = 3;
     private static final int WARNING = 4;
