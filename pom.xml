@@ -420,6 +420,8 @@
             <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL>
+              <!-- Commands must not find a node that the user has mounted. -->
+              <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
             </environmentVariables>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>

@@ -72,7 +72,8 @@ train() {
         [[ $engine != history ]] || use_history_once "$1" >/dev/null 2>&1 || true
         [[ $engine != netty ]] || admit_once "$1" "$((port + 1))" </dev/null >/dev/null 2>&1 || true
         # Also while something else on this machine looks at it, or a container that began meanwhile has a copy of it.
-        umount --force --lazy "$1/mount" || true
+        # Only root may force it.
+        umount --force --lazy "$1/mount" 2>/dev/null || umount --lazy "$1/mount" || true
     fi
     wait "$pid"
 }
