@@ -7,7 +7,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -98,26 +97,9 @@ final class AlertText {
         }
         // A gap ends with one takeover for each known author, and has its line with the last one.
         if (gap.isPresent() && gap.get().lastIndex() == number) {
-            addGap(gap.get(), change, differingObjects(gap.get(), history));
+            addGap(gap.get(), change, history.objectsChangedIn(gap.get()));
         }
         add(change);
-    }
-
-    /** Reads all takeovers of a gap, since an earlier mail may have had some of them. */
-    private static Set<String> differingObjects(Coverage.Gap gap, HistoryReader history)
-            throws IOException {
-        Set<String> labels = new LinkedHashSet<>();
-        long after = gap.isStart() ? gap.firstIndex() : gap.firstIndex() - 1;
-        history.view()
-                .forEachBetween(
-                        after,
-                        gap.lastIndex(),
-                        false,
-                        takeover ->
-                                takeover.objects().stream()
-                                        .filter(object -> !object.isRoutine())
-                                        .forEach(object -> labels.add(object.label())));
-        return labels;
     }
 
     private void addGap(Coverage.Gap gap, Change takeover, Set<String> differing) {

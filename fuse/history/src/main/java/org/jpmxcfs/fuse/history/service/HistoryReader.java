@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
@@ -83,6 +85,21 @@ public final class HistoryReader implements AutoCloseable {
     /** The periods that this history has not recorded, the oldest first. */
     public List<Coverage.Gap> gaps() throws IOException {
         return view().coverage().gaps();
+    }
+
+    /** The labels of the objects that differ after a gap, over all its takeovers. */
+    public Set<String> objectsChangedIn(Coverage.Gap gap) throws IOException {
+        Set<String> labels = new LinkedHashSet<>();
+        long after = gap.isStart() ? gap.firstIndex() : gap.firstIndex() - 1;
+        view().forEachBetween(
+                        after,
+                        gap.lastIndex(),
+                        false,
+                        takeover ->
+                                takeover.objects().stream()
+                                        .filter(object -> !object.isRoutine())
+                                        .forEach(object -> labels.add(object.label())));
+        return labels;
     }
 
     // --- moments and subjects -------------------------------------------------------------------
