@@ -56,7 +56,7 @@
     <jvm.opens>--add-opens java.base/java.lang.reflect=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED</jvm.opens>
     <jvm.native/>
     <!-- Native parts and scratch files of libraries stay in target, whatever ends a test. -->
-    <jvm.properties>-Dorg.sqlite.tmpdir=${project.build.directory} -Dproject.build.directory=${project.build.directory} -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Djava.awt.headless=true</jvm.properties>
+    <jvm.properties>-Dorg.sqlite.tmpdir="${project.build.directory}" -Dproject.build.directory="${project.build.directory}" -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Djava.awt.headless=true</jvm.properties>
     <!-- A test that hangs is interrupted, and the stacks of its threads are printed. Preparations may have to download a system. -->
     <test.jvm.limits>-Xmx2g -Djunit.jupiter.execution.timeout.default=20m -Djunit.jupiter.execution.timeout.lifecycle.method.default=60m -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.limits>
     <!-- Tests are short: the second compiler and a collector with threads of its own would cost more than they save. -->
