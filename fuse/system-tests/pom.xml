@@ -74,6 +74,7 @@
               <executable>${fuse.dir}/bin/jpmxcfs</executable>
               <environmentVariables>
                 <JPMXCFS_BUILT>true</JPMXCFS_BUILT>
+                <JPMXCFS_JAVA_OPTS>${test.jvm.short} -XX:CompileThresholdScaling=2</JPMXCFS_JAVA_OPTS>
               </environmentVariables>
               <arguments>
                 <argument>--make-class-archive</argument>
@@ -101,7 +102,9 @@
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
             <!-- Daemons are as short-lived as tests. This does not reach booted systems; SystemdIT has the default options. -->
-            <JPMXCFS_JAVA_OPTS>${test.jvm.short} -XX:ThreadPriorityPolicy=0</JPMXCFS_JAVA_OPTS>
+            <JPMXCFS_JAVA_OPTS>${test.jvm.short} -XX:CompileThresholdScaling=2 -XX:ThreadPriorityPolicy=0</JPMXCFS_JAVA_OPTS>
+            <!-- Java resets the priority of its threads. At nice 10 they would starve beside the other tests. -->
+            <JPMXCFS_HISTORY_JAVA_OPTS>-XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=0 -XX:VMThreadPriority=0</JPMXCFS_HISTORY_JAVA_OPTS>
             <!-- A busy machine may need it; only what hangs is ended. -->
             <JPMXCFS_MOUNT_TIMEOUT>600</JPMXCFS_MOUNT_TIMEOUT>
           </environmentVariables>

@@ -45,15 +45,6 @@ class PageIT {
         return link.out().lines().filter(line -> line.startsWith(SITE)).findFirst().orElseThrow();
     }
 
-    /** At its low priority, the history process can starve beside other tests, and answer 503. */
-    @BeforeEach
-    void raisePriorityOfHistoryProcess() throws IOException {
-        String pid = Long.toString(cluster.member(1).daemon().historyProcess().pid());
-        // The status is that of the main thread: any other may end meanwhile.
-        String script = "renice --priority 0 $(ls /proc/$0/task); renice --priority 0 $0";
-        CommandRun.of("sh", "-c", script, pid).requireSuccess();
-    }
-
     @BeforeEach
     void lookAtALargeScreen() {
         browser.imitate(1280, 900, "light");
