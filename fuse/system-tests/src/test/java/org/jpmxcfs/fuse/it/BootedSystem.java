@@ -51,7 +51,8 @@ public final class BootedSystem implements AutoCloseable {
             mkdir -p /run/member/cluster
             for engine in --local --data-dir=/run/member; do
                 # All works without.
-                JPMXCFS_JAVA_OPTS=-XX:TieredStopAtLevel=1 jpmxcfs --make-class-archive $engine || true
+                JPMXCFS_JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=2" \
+                    jpmxcfs --make-class-archive $engine || true
             done
             rm -f /etc/corosync/corosync.conf
             mkdir -p /etc/systemd/system/corosync.service.d /etc/ssh

@@ -36,9 +36,12 @@ public final class Cluster implements AutoCloseable {
     /**
      * For daemons that share two processors with their clients, and live for a minute. A heap that
      * grows would cost a full collection each time, and compilers with a low priority would starve.
+     * To compile early, as the launcher does, would add two thirds to the processor time of a
+     * start.
      */
     public static final String SMALL =
-            "-Xms160m -Xmx160m -XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=0";
+            "-Xms160m -Xmx160m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=2"
+                    + " -XX:ThreadPriorityPolicy=0";
 
     private final Path root;
     private final Lan lan;
