@@ -160,7 +160,7 @@ public final class MutationCodec {
             }
             if (version != versionOf(mutation)) {
                 throw new MalformedException(
-                        "mutation of version %d, whose kind has version %d"
+                        "the mutation is marked as version %d, but mutations of its kind have version %d"
                                 .formatted(version, versionOf(mutation)));
             }
             if (source.hasRemaining()) {

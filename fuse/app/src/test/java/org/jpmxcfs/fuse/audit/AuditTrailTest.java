@@ -332,7 +332,8 @@ class AuditTrailTest {
         String unknown = CommandRun.of("audit", "verify", dataDir.toString()).out();
         // then
         assertTrue(out.contains(" to " + last + "\n"), out);
-        assertTrue(out.contains("Entries up to " + older + " are unaltered since then"), out);
+        assertTrue(
+                out.contains("Entries up to " + older + " have not been altered since that"), out);
         assertFalse(unknown.contains("since they were written"), unknown);
     }
 

@@ -377,7 +377,9 @@ public final class Trials {
         List<String> restored = new ArrayList<>(changed.stream().map(Names::toText).toList());
         List<String> kept = new ArrayList<>();
         if (!saved.contains(CorosyncConf.PATH) && restored.remove(CorosyncConf.PATH)) {
-            kept.add(CorosyncConf.PATH + ": the cluster that was made meanwhile needs it");
+            kept.add(
+                    CorosyncConf.PATH
+                            + ": a cluster was created during the trial, and needs this file");
         }
         for (String name : memberChanges(saved).names()) {
             kept.add("the membership of " + name);

@@ -404,7 +404,7 @@ public final class AuditCommand {
                 out.println(
                         begun == null
                                 ? "No entry was altered after it entered the hash chain. When that began is not recorded."
-                                : "The hash chain began at %2$s. Entries up to %1$d are unaltered since then, later ones since they were written."
+                                : "The hash chain began at %2$s. Entries up to %1$d have not been altered since that time. Later entries have not been altered since they were written."
                                         .formatted(
                                                 begun.lastIndex(),
                                                 Facts.timeOfMillis(begun.timeMillis())));

@@ -76,7 +76,8 @@ final class ChangeUndo {
     private record InEffect(ObjectKey key, String setting, boolean isOtherPending) {
         RefusedException refusal() {
             return new RefusedException(
-                    "%s of %s still has the value that the change set".formatted(setting, key),
+                    "jpmxcfs finds no way to revert %s of %s, which still has the value from this change"
+                            .formatted(setting, key),
                     isOtherPending
                             ? "another value is pending until the guest restarts"
                             : "change it in Proxmox");

@@ -141,7 +141,9 @@ public final class HistoryView implements AutoCloseable {
             if (ViewSchema.isIn(database)) {
                 isComplete = database.number("SELECT position FROM state") >= position;
             } else if (database.number("PRAGMA user_version") > 0) {
-                throw new UserException(file + " is kept by another version of this program");
+                throw new UserException(
+                        "%s is maintained by a daemon of another version: restart the daemon, so that it runs this version"
+                                .formatted(file));
             }
             return isComplete ? Optional.of(database) : Optional.empty();
         } finally {

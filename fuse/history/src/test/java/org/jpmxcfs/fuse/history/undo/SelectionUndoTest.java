@@ -175,7 +175,7 @@ class SelectionUndoTest {
                 GUEST,
                 "cores: 3\n\n[PENDING]\ncores: 1\n");
         String reason =
-                "cores of vm 103 still has the value that the change set; another value is pending until the guest restarts";
+                "jpmxcfs finds no way to revert cores of vm 103, which still has the value from this change; another value is pending until the guest restarts";
 
         UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
