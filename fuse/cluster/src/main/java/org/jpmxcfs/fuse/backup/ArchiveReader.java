@@ -80,7 +80,7 @@ public final class ArchiveReader implements AutoCloseable {
             return known;
         }
         return new UserException(
-                "%s cannot be read whole (%s): if the disk is full, make room; otherwise take another archive"
+                "%s cannot be read whole (%s): if the disk is full, make room; otherwise take another backup"
                         .formatted(origin, FailureText.of(e)),
                 e);
     }

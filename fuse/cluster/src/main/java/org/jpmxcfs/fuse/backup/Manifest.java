@@ -163,7 +163,7 @@ public record Manifest(
         int format = json.path("format").asInt();
         if (format > FORMAT) {
             throw new UserException(
-                    "%s: it is an archive of a newer version (format %d, written by jpmxcfs %s): use that version"
+                    "%s: it is a backup by a newer version (format %d, written by jpmxcfs %s): use that version"
                             .formatted(origin, format, json.path("program").asText("unknown")));
         }
         String damaged = "its " + NAME + " is damaged";

@@ -151,7 +151,7 @@ public record RestorePlan(
         }
         if (newCluster && manifest.address() == null) {
             throw new UserException(
-                    "corosync.conf in the archive names no node %s, so that its address is not known: back the node up with --node=NAME"
+                    "corosync.conf in the backup names no node %s, so that its address is not known: back the node up with --node=NAME"
                             .formatted(manifest.node()));
         }
         if (newCluster) {
@@ -215,7 +215,7 @@ public record RestorePlan(
     }
 
     private String treeText() {
-        String archive = "gets the tree of the archive, with " + manifest.tree().inWords();
+        String archive = "gets the tree of the backup, with " + manifest.tree().inWords();
         return switch (tree) {
             case UNCHANGED -> "the tree stays";
             case ARCHIVE -> archive;

@@ -110,7 +110,7 @@ class ArchiveTest {
     void shouldNameTheVersionThatANewerArchiveNeeds() throws IOException {
         write(Manifest.FORMAT + 1);
         UserException refused = assertThrows(UserException.class, this::read);
-        assertTrue(refused.getMessage().contains("archive of a newer version (format 3"));
+        assertTrue(refused.getMessage().contains("backup by a newer version (format 3"));
     }
 
     @Test

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         name = "query",
         description = {
             "Query the present or past configuration in SQL.",
-            "It only reads, and secrets are masked. The dialect is SQLite's. The views are:",
+            "It only reads, and secrets are masked. The dialect is SQLite's. The tables are:",
             "  guests       id, type, name, node, cores, memory, template, onboot, tags",
             "  disks        id, disk, storage, volume, size, cdrom, value",
             "  nics         id, nic, mac, bridge, vlan, firewall, value",

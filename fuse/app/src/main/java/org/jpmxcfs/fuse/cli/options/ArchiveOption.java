@@ -21,14 +21,14 @@ public final class ArchiveOption {
 
     @Parameters(
             paramLabel = "FILE|-",
-            description = "The archive, or - to read it from standard input.")
+            description = "The backup, or - to read it from standard input.")
     private Path file;
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             description =
-                    "Private key of the certificate to which the archive is encrypted, in PEM,"
+                    "Private key of the certificate to which the backup is encrypted, in PEM,"
                             + " without a passphrase of its own.")
     private Path key;
 

@@ -44,9 +44,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Write an archive from which this node can be restored on another machine: its tree, its"
+            "Write a backup from which this node can be restored on another machine: its tree, its"
                     + " membership, and its files in /etc.",
-            "Works while the daemon runs, and reads the archive back to check it. 'openssl cms"
+            "Works while the daemon runs, and reads the backup back to check it. 'openssl cms"
                     + " -decrypt' and tar open it, too."
         },
         footer = {
@@ -60,7 +60,7 @@ final class NodeBackupCommand extends PrintingCommand {
     @Parameters(
             paramLabel = "FILE|-",
             arity = "0..1",
-            description = "The archive, or - for standard output; an existing file is replaced.")
+            description = "The backup, or - for standard output; an existing file is replaced.")
     private Path file;
 
     @Option(
@@ -74,7 +74,7 @@ final class NodeBackupCommand extends PrintingCommand {
             paramLabel = "COUNT",
             defaultValue = "14",
             description =
-                    "With --to: how many archives of this node stay there; older ones are deleted (default:"
+                    "With --to: how many backups of this node stay there; older ones are deleted (default:"
                             + " ${DEFAULT-VALUE}).")
     private int keptCount;
 
@@ -82,7 +82,7 @@ final class NodeBackupCommand extends PrintingCommand {
             names = "--exec",
             paramLabel = "COMMAND",
             description =
-                    "Then run this shell command, with the archive as standard input, to copy it"
+                    "Then run this shell command, with the backup as standard input, to copy it"
                             + " elsewhere.")
     private String command;
 
@@ -98,7 +98,7 @@ final class NodeBackupCommand extends PrintingCommand {
 
     @Option(
             names = "--unencrypted",
-            description = "Do not encrypt. The archive holds all keys and passwords of the node.")
+            description = "Do not encrypt. The backup holds all keys and passwords of the node.")
     private boolean isPlain;
 
     @Option(
@@ -220,7 +220,7 @@ final class NodeBackupCommand extends PrintingCommand {
             given = PassphraseOption.ask(true);
             if (given.isEmpty()) {
                 throw new UserException(
-                        "the archive would not be encrypted: give --cert=FILE or --passphrase-file=FILE, or --unencrypted if that is what you want");
+                        "the backup would not be encrypted: give --cert=FILE or --passphrase-file=FILE, or --unencrypted if that is what you want");
             }
         }
         List<X509Certificate> recipients = new ArrayList<>();
@@ -269,7 +269,7 @@ final class NodeBackupCommand extends PrintingCommand {
                                 .redirectInput(archive.toFile()));
         if (status != 0) {
             throw new UserException(
-                    "--exec: the command exited with status %d, so the archive may not have arrived; correct the command"
+                    "--exec: the command exited with status %d, so the backup may not have arrived; correct the command"
                             .formatted(status));
         }
     }
@@ -286,7 +286,7 @@ final class NodeBackupCommand extends PrintingCommand {
             return;
         }
         messages.printf(
-                "%s is backed up%s: %s, %s; the archive was read back and is intact%n",
+                "%s is backed up%s: %s, %s; the backup was read back and is intact%n",
                 manifest.node(),
                 kept == null ? "" : " to " + kept,
                 manifest.tree().inWords(),

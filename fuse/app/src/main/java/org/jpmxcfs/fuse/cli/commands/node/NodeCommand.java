@@ -75,7 +75,7 @@ public final class NodeCommand extends CommandGroup {
     @Command(
             name = "show",
             description = {
-                "Check an archive of 'jpmxcfs node backup', list what is in it, and compare it with this"
+                "Check a file of 'jpmxcfs node backup', list what is in it, and compare it with this"
                         + " machine.",
                 "Nothing is changed."
             },
@@ -97,7 +97,7 @@ public final class NodeCommand extends CommandGroup {
         otherPackages(manifest, system.path()).forEach(object.putArray("otherPackages")::add);
         if (!json.isWanted()) {
             out().printf(
-                            "the archive is intact: %s, with %s%n",
+                            "the backup is intact: %s, with %s%n",
                             ArchiveText.origin(manifest), manifest.tree().inWords());
             object.retain("program", "otherNodes", "address", "comparedFiles", "otherPackages");
             object.properties()

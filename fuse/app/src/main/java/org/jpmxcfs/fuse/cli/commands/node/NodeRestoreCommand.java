@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore",
         description = {
-            "Make this machine the node of an archive, and start it. It first shows what will"
+            "Make this machine the node of a backup, and start it. It first shows what will"
                     + " change, and asks.",
             "A single node gets its tree back. A member of a cluster takes its place and gets the"
                     + " tree from the others; it waits for them, however long they are silent.",
@@ -89,7 +89,7 @@ final class NodeRestoreCommand extends PrintingCommand {
             description = {
                 "If all nodes of the cluster are lost: begin a new one with this node"
                         + " and the tree of"
-                        + " the archive.",
+                        + " the backup.",
                 "The other nodes then join it as new ones. Never use it while another node of the"
                         + " old cluster may still run."
             })
@@ -98,7 +98,7 @@ final class NodeRestoreCommand extends PrintingCommand {
     @Option(
             names = "--into",
             paramLabel = "DIR",
-            description = "Only unpack the archive into this new directory.")
+            description = "Only unpack the backup into this new directory.")
     private Path into;
 
     @Mixin private PlanOptions options;
