@@ -570,7 +570,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Mutation testing of one package with its unit tests: see CONTRIBUTING.md. -->
+    <!-- Mutation testing of one package with its unit tests: see docs/internals/testing.md. -->
     <profile>
       <id>mutants</id>
       <activation>

@@ -1,4 +1,4 @@
-"""Turns traces of Proxmox's HA daemons into a recording for the benchmarks; see docs/internals/benchmarks.md."""
+"""Turns traces of Proxmox's HA daemons into a recording for the benchmarks; see docs/internals/testing.md."""
 
 import argparse
 import re

@@ -1,6 +1,6 @@
 """Makes random histories by Proxmox's API and by hand, undoes some of their changes, and lets Proxmox judge.
 
-It overwrites /etc/pve of a fresh test cluster; CONTRIBUTING.md says what that needs.
+It overwrites /etc/pve of a fresh test cluster; docs/internals/testing.md says what that needs.
 Exit status: 0 if no verdict is a fault (those in capitals), 1 if one is, 2 if it could not be tried.
 """
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# For the preparations of part I: a node that pmxcfs serves, on which 'jpmxcfs observe --install' works.
+# For preparations: a node that pmxcfs serves, on which 'jpmxcfs observe --install' works.
 # Without JPMXCFS_PEER, that command starts a mount of jpmxcfs, which stands for both programs.
 mount -t tmpfs none /usr/local/lib
 mkdir -p /run/systemd/system /etc/pve /var/lib/pve-cluster
@@ -18,7 +18,6 @@ apt() { :; }
 # What the reader does at a terminal: answers a question, or ends a command.
 jpmxcfs() {
     case $* in
-        'undo --by'*) command jpmxcfs "$@" --yes ;;
         'history redact'*) command jpmxcfs "$@" <<<MadeUpPassword ;;
         watch* | 'log --follow'*) timeout 5 jpmxcfs "$@" || (($? == 124)) ;;
         *) command jpmxcfs "$@" ;;

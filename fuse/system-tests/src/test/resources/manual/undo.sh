@@ -1,9 +1,7 @@
 # shellcheck shell=bash
-# For reference/undo.md: each example has its own guest or file, so that no undo affects another example.
-unset JPMXCFS_PEER # always a mount: only part I of the guide runs on an observer
+# Each example has its own guest or file, so that no undo affects another example.
 # shellcheck source=/dev/null
 source "${BASH_SOURCE[0]%/*}/observed-node.sh"
-unset -f jpmxcfs # the page answers with --yes itself
 jpmxcfs observe --install
 
 # Prints the Perl code that creates the VM with the id $1, the name $2 and the further lines $3.
@@ -24,7 +22,6 @@ printf '[RULES]\n\nIN DNS(ACCEPT)\n' >/etc/pve/firewall/107.fw
 task admin@pve qmcreate 101 "$(
     new_vm 101 files 'scsi0: nas:101/vm-101-disk-0.raw,size=32G\n'
     new_vm 102 proxy
-    new_vm 103 db
     new_vm 104 web 'tags: prod\n'
     new_vm 105 mail
     new_vm 106 wiki
@@ -34,16 +31,23 @@ task admin@pve qmcreate 101 "$(
     new_vm 111 build
     new_vm 112 runner 'cipassword: MadeUpOld\n'
     new_vm 113 chat
+    new_vm 114 cache
 )"
 
+# Saves of one file within two seconds are one change, so other changes lie between these.
+save_db() { printf 'cores: %s\nmemory: %s\nname: db\n' "$1" "$2" >"/etc/pve/$vms/103.conf"; }
+
+save_db 2 4096
 task alice@pve resize 101 "edit('$vms/101.conf', '32G', '64G')"
 task alice@pve qmigrate 102 "rename '$vms/102.conf', 'nodes/node2/qemu-server/102.conf'"
-configure alice@pve 103 'cores: 2\nmemory: 2048' 'cores: 4\nmemory: 512'
+configure alice@pve 114 'cores: 2\nmemory: 2048' 'cores: 4\nmemory: 512'
 configure alice@pve 104 'prod' 'old;prod'
+save_db 2 512
 configure bob@pve 104 'prod' 'prod;www'
 configure alice@pve 105 2048 3000
 configure bob@pve 105 3000 4000
 printf '\ndir: fast\n\tpath /mnt/fast\n\tcontent images\n' >>/etc/pve/storage.cfg
+save_db 4 512
 configure bob@pve 106 'wiki\n' 'wiki\nvmstatestorage: fast\n'
 task alice@pve qmdestroy 107 "unlink 'firewall/107.fw'; edit('user.cfg', 107, ''); unlink '$vms/107.conf'"
 configure alice@pve 108 2048 1024

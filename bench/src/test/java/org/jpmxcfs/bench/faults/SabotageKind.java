@@ -9,8 +9,7 @@ import org.jpmxcfs.bench.simulation.ClusterScenario;
 
 /**
  * Known faults, each built in by changing one place of a source file. A new one names a program
- * that had it or a paper that warns of it, and the scenario in which it does harm; {@code
- * docs/internals/fault-injection.md} lists it.
+ * that had it or a paper that warns of it, and the scenario in which it does harm.
  */
 enum SabotageKind {
     SHORTER_JOURNAL_ELECTED(

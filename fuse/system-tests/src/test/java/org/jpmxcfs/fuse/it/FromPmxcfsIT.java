@@ -1,15 +1,14 @@
 package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
@@ -18,13 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Types every block of docs/guide/12-replace-pmxcfs.md on a system that systemd has booted, with
- * the units of Proxmox as far as they start each other. A script stands for pmxcfs: it only shows
- * who has {@code /etc/pve}.
+ * Types the manual's switch from pmxcfs and back, and Proxmox's separation of a node, on a system
+ * that systemd has booted, with the units of Proxmox as far as they start each other. A script
+ * stands for pmxcfs: it only shows who has {@code /etc/pve}.
  */
 @Timeout(3_600)
 class FromPmxcfsIT {
-    private static final Path PAGE = Path.of("../../docs/guide/12-replace-pmxcfs.md");
+    private static final Path SERVICE_PAGE = Path.of("../../docs/service.md");
+    private static final Path NODES_PAGE = Path.of("../../docs/nodes.md");
 
     /** A node of a cluster of one, which pmxcfs serves; its address is on a device of its own. */
     private static final String NODE =
@@ -113,21 +113,13 @@ class FromPmxcfsIT {
     }
 
     @Test
-    void shouldRunEveryBlockOfThePage() throws IOException {
-        Map<String, String> blocks = blocks();
-        assertEquals(
-                List.of(
-                        "Install the package",
-                        "Switch a node",
-                        "Go back to pmxcfs",
-                        "Take a node out of its cluster"),
-                List.copyOf(blocks.keySet()));
+    void shouldRunTheBlocksOfTheManual() throws IOException {
         assertEquals("pmxcfs", source());
 
-        type(blocks.get("Install the package"));
+        type(block(SERVICE_PAGE, "Install the package"));
         assertEquals("pmxcfs", source());
 
-        type(blocks.get("Switch a node"));
+        type(block(SERVICE_PAGE, "Switch a node"));
         type("echo kept >/etc/pve/probe");
         assertServedAfterAReboot();
 
@@ -136,11 +128,11 @@ class FromPmxcfsIT {
         assertEquals("kept\n", type("cat /etc/pve/probe"));
 
         createCluster();
-        type(blocks.get("Take a node out of its cluster"));
+        type(block(NODES_PAGE, "Proxmox's own procedure"));
         assertEquals("kept\n", type("cat /etc/pve/probe"));
         assertTrue(system.run("systemctl", "is-active", "corosync").status() != 0);
 
-        type(blocks.get("Go back to pmxcfs"));
+        type(block(SERVICE_PAGE, "Go back to pmxcfs"));
         assertEquals("pmxcfs", source());
         system.reboot();
         assertEquals("pmxcfs", source());
@@ -181,20 +173,16 @@ class FromPmxcfsIT {
         return system.run("bash", "-exc", "cd /shared\n" + commands).requireSuccess().out();
     }
 
-    /** The shell commands of the page, by the section in which they stand. */
-    private static Map<String, String> blocks() throws IOException {
-        Map<String, String> blocks = new LinkedHashMap<>();
-        String section = "";
-        boolean inBlock = false;
-        for (String line : Files.readAllLines(PAGE)) {
-            if (line.startsWith("## ")) {
-                section = line.substring(3);
-            } else if (line.startsWith("```")) {
-                inBlock = line.equals("```sh");
-            } else if (inBlock) {
-                blocks.merge(section, line, (before, next) -> before + "\n" + next);
-            }
-        }
-        return blocks;
+    /** The first block of shell commands below a heading. */
+    private static String block(Path page, String heading) throws IOException {
+        List<String> commands =
+                Files.readAllLines(page).stream()
+                        .dropWhile(line -> !line.endsWith("# " + heading))
+                        .dropWhile(line -> !line.equals("```sh"))
+                        .skip(1)
+                        .takeWhile(line -> !line.equals("```"))
+                        .toList();
+        assertFalse(commands.isEmpty(), page + " has no commands below " + heading);
+        return String.join("\n", commands);
     }
 }

@@ -104,7 +104,7 @@ class ReleasedJsonIT {
         }
     }
 
-    /** docs/guide/09-web-ui.md says which are alike. */
+    /** docs/web-ui.md says which are alike. */
     @Test
     void shouldGiveTheSameFieldsByRouteAndCommand() throws Exception {
         int port = FreePort.next();

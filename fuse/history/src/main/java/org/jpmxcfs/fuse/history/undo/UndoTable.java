@@ -17,8 +17,7 @@ import org.jpmxcfs.log.model.TreePaths;
  *
  * <p>It looks at the event alone, so it offers no command: {@link GuestAdvice} and {@link
  * SingleUndo} add those that they have planned. What it lets pass is merged with the present files
- * by {@code undo.reversal}, which may still refuse. A test compares {@code docs/reference/undo.md}
- * with it.
+ * by {@code undo.reversal}, which may still refuse. A test compares {@code docs/undo.md} with it.
  *
  * @param object the one that the events happened to
  * @param isNamed whether the user has named its file, and so takes the risk

@@ -9,8 +9,8 @@ import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.log.model.Author;
 
 /**
- * Whether a step continues a recent change: the table of {@code docs/internals/history-view.md}.
- * The first rule that applies decides.
+ * Whether a step continues a recent change: the table of {@code docs/internals/history.md}. The
+ * first rule that applies decides.
  *
  * <p>Example: {@code qmdestroy 103} saves the guest with a lock, edits {@code user.cfg} a minute
  * later, and deletes the guest. The last two steps continue the first by {@link #SAME_TASK}. Where

@@ -100,7 +100,7 @@ class UndoTableTest {
     void shouldTreatEachEventAsTheManualSays() throws IOException {
         Map<String, Verdict> verdicts = verdicts();
         Map<String, String> treatments = new TreeMap<>();
-        String page = Files.readString(Path.of("../../docs/reference/undo.md"));
+        String page = Files.readString(Path.of("../../docs/undo.md"));
         ROW.matcher(page.substring(0, page.indexOf("## Later changes")))
                 .results()
                 .forEach(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of docs/internals/history-view.md, row by row. */
+/** The table of docs/internals/history.md, row by row. */
 class GroupingRuleTest {
     /** An author is {@code program/pid/login/user/request}; {@code ?} is an unknown one. */
     @ParameterizedTest(name = "{5}: {0}, then {1} after {3} s")
@@ -80,7 +80,7 @@ class GroupingRuleTest {
     void shouldHaveTheRulesOfTheManualInItsOrder() throws IOException {
         List<String> documented =
                 Pattern.compile("(?m)^\\| `([A-Z_]+)` \\| (yes|no) \\|")
-                        .matcher(Files.readString(Path.of("../../docs/internals/history-view.md")))
+                        .matcher(Files.readString(Path.of("../../docs/internals/history.md")))
                         .results()
                         .map(row -> row.group(1) + " " + row.group(2))
                         .toList();

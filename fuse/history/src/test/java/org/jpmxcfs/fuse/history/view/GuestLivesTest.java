@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which guests are the same: the table of docs/internals/history-view.md. */
+/** Which guests are the same: the table of docs/internals/history.md. */
 class GuestLivesTest {
     private static final String PATH = vm("node1", 200);
     private static final String CARD = "net0: virtio=BC:24:11:00:02:00\n";

@@ -10,8 +10,24 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Histories as text, so that programs of others can check them, too. {@code
- * docs/internals/linearizability.md} describes the form and the rules.
+ * Histories as text, so that other checkers can judge them by the rules of {@link Linearizability}.
+ * A line is a call, in the order in which the calls began:
+ *
+ * <pre>
+ * 1 0 56286688 done create recorded/temporary-1
+ * 3 17420011 - unknown rename recorded/f recorded/g
+ * </pre>
+ *
+ * <p>The words are the node; begin and end in nanoseconds since the first call, with {@code -} for
+ * no result; the answer; and one of {@code create PATH}, {@code remove PATH}, {@code resize PATH
+ * SIZE}, {@code rename FROM TO} and {@code look PATH SIZE}, where -1 means that nothing is there.
+ *
+ * <p>The answer is {@code done}; {@code refused}, if a path to create exists or a path to change
+ * does not; {@code either} of the two; {@code forbidden}, without quorum; or {@code unknown}, if
+ * the call may take effect at any time after its begin, or never.
+ *
+ * <p>The state maps paths to sizes, and is empty at first. A new path has the size 0, and a rename
+ * replaces its target.
  */
 public final class HistoryFile {
     private static final Path DIRECTORY = Path.of("target/histories").toAbsolutePath();

@@ -21,15 +21,16 @@ record Example(String machine, String command, int outputStart, List<String> out
     private static final Pattern PROMPT = Pattern.compile("([a-z0-9]*)\\$ +(.*)");
     private static final Pattern HERE_DOCUMENT = Pattern.compile("<<'?(\\w+)'?");
 
-    /** The examples of a page, in order. In part I, they include the lines of {@code sh} blocks. */
+    /** The examples of a page, in order. On an observer, they include {@code sh} blocks. */
     static List<Example> allOf(Path file) throws IOException {
         List<String> page = Files.readAllLines(file);
         List<Example> examples = new ArrayList<>();
+        boolean runsScripts = Pages.isForObserver(file);
         String fence = "```";
         for (int line = 0; line < page.size(); ) {
             if (page.get(line).startsWith("```")) {
                 fence = page.get(line++);
-            } else if (fence.equals("```sh") && Pages.isForObserver(file)) {
+            } else if (fence.equals("```sh") && runsScripts) {
                 examples.add(new Example(FIRST_MACHINE, page.get(line++), line, ANY_OUTPUT));
             } else if (fence.equals("```console")) {
                 Example example = at(page, line);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * needs a row in the manual. With a pmxcfs, {@code -Dgolden.update=true} renews the recording.
  */
 class FootprintIT {
-    private static final Path PAGE = Pages.README.resolveSibling("docs/reference/machine.md");
+    private static final Path PAGE = Pages.README.resolveSibling("docs/service.md");
 
     private Path root;
     private Machines machines;

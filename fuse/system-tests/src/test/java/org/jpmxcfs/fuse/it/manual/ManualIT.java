@@ -22,8 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Types the {@code console} blocks of each page on fresh machines, and compares the output with the
- * page. Part I runs on an observer if {@code JPMXCFS_PEER} names a pmxcfs. CONTRIBUTING.md, "The
- * manual", says how to write them.
+ * page. CONTRIBUTING.md, "The manual", says how to write them.
  */
 class ManualIT {
     private static final boolean IS_UPDATE = Boolean.getBoolean("manual.update");
@@ -77,8 +76,7 @@ class ManualIT {
         assertFalse(examples.isEmpty(), page + " has no example");
         List<String> lines = Files.readAllLines(page);
         isMountForObserver = Pages.isForObserver(page) && !HAS_PEER;
-        Path preparation =
-                Machines.SCRIPTS.resolve(page.getFileName().toString().replace(".md", ".sh"));
+        Path preparation = Pages.preparation(page);
 
         try (Machines machines = new Machines(Workplace.fresh(ManualIT.class), preparation)) {
             if (isOrdinaryUser) {

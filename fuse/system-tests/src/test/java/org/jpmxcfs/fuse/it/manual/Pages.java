@@ -12,13 +12,21 @@ final class Pages {
     static final int WIDTH = 120;
 
     static final Path README = Path.of("../../README.md");
-    static final Path TOUR = README.resolveSibling("docs/guide/00-tour.md");
+    static final Path TOUR = README.resolveSibling("docs/tour.md");
 
     private Pages() {}
 
-    /** Whether a page belongs to part I of the guide, whose reader has pmxcfs and an observer. */
-    static boolean isForObserver(Path page) {
-        return page.getFileName().toString().matches("(0[1-9]|1[01])-.*");
+    /** The script that prepares the machines for a page. It need not exist. */
+    static Path preparation(Path page) {
+        return Machines.SCRIPTS.resolve(page.getFileName().toString().replace(".md", ".sh"));
+    }
+
+    /** Whether a page's examples run beside pmxcfs, on an observer. */
+    static boolean isForObserver(Path page) throws IOException {
+        Path preparation = preparation(page);
+        return page.getParent().endsWith("docs")
+                && Files.exists(preparation)
+                && Files.readString(preparation).contains("/observed-node.sh");
     }
 
     /** All pages below {@code docs}. */

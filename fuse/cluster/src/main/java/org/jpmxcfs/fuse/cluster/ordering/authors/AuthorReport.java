@@ -15,7 +15,7 @@ import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 
 /**
- * What a node publishes of its recent steps. {@code docs/internals/authors.md} has the format.
+ * What a node publishes of its recent steps. {@code docs/internals/history.md} has the format.
  *
  * @param isRunning false in the last report before an orderly stop
  * @param version of the tree, up to which the node has seen all steps

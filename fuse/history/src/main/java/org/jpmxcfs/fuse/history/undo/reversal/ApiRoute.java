@@ -43,7 +43,7 @@ record ApiRoute(
      * The columns are the kind; who may create, edit and remove an object; whether an edit checks
      * the digest of the file; the route; and the parameters that a creation ("new:") or also an
      * edit requires. A name in braces is a setting, or one of those in {@link #filled}.
-     * docs/internals/undo-requests.md has the reason for each limit.
+     * docs/internals/history.md has the reason for each limit.
      */
     private static final String TABLE =
             """
