@@ -53,7 +53,7 @@ final class Soak {
         CLIENT_DESCRIPTORS("descriptors for clients", 256 + 12),
         THREADS("threads", 16),
         MAPPINGS("mappings of its files", 8),
-        FILES("files other than segments", 24),
+        FILES("numbered files other than segments", 12),
         DISK("MiB of files", 4 * HISTORY_MIB),
         NOTES("notes of unanswered changes", 0);
 
@@ -155,7 +155,7 @@ final class Soak {
                     Files.readAllLines(process.resolve("maps")).stream()
                             .filter(line -> line.contains(daemon.beside("") + "/"))
                             .count();
-            case FILES -> files().stream().filter(file -> !isSegment(file)).count();
+            case FILES -> files().stream().filter(Soak::mayBeLeaked).count();
             case DISK -> files().stream().mapToLong(file -> file.toFile().length()).sum() >> 20;
             case NOTES -> noteCount();
         };
@@ -203,9 +203,14 @@ final class Soak {
         }
     }
 
-    /** Their number depends on how well they compress; {@link Resource#DISK} has their size. */
-    private static boolean isSegment(Path file) {
-        return file.toString().endsWith(".cq4") || file.toString().endsWith(".cq4.gz");
+    /**
+     * Files with fixed names cannot pile up, and those of the archive and the view appear only
+     * after the baseline. The number of segments and their whole trees depends on how well they
+     * compress; {@link Resource#DISK} has their size.
+     */
+    private static boolean mayBeLeaked(Path file) {
+        String name = file.getFileName().toString();
+        return name.matches(".*\\d.*") && !name.matches(".*\\.(cq4|cq4\\.gz|tree\\.gz)");
     }
 
     private List<Path> files() {
