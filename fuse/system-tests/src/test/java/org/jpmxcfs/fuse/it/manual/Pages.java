@@ -12,26 +12,27 @@ final class Pages {
     static final int WIDTH = 120;
 
     static final Path README = Path.of("../../README.md");
-    static final Path TOUR = README.resolveSibling("docs/tour.md");
+    private static final Path DOCS = README.resolveSibling("docs");
+    static final Path TOUR = DOCS.resolve("tour.md");
 
     private Pages() {}
 
     /** The script that prepares the machines for a page. It need not exist. */
     static Path preparation(Path page) {
-        return Machines.SCRIPTS.resolve(page.getFileName().toString().replace(".md", ".sh"));
+        Path name = page.startsWith(DOCS) ? DOCS.relativize(page) : page.getFileName();
+        return Machines.SCRIPTS.resolve(name.toString().replace(".md", ".sh"));
     }
 
     /** Whether a page's examples run beside pmxcfs, on an observer. */
     static boolean isForObserver(Path page) throws IOException {
         Path preparation = preparation(page);
-        return page.getParent().endsWith("docs")
-                && Files.exists(preparation)
+        return Files.exists(preparation)
                 && Files.readString(preparation).contains("/observed-node.sh");
     }
 
     /** All pages below {@code docs}. */
     static List<Path> manual() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("../../docs"))) {
+        try (Stream<Path> files = Files.walk(DOCS)) {
             return files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
         }
     }
