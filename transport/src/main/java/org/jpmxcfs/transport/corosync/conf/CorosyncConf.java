@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +40,8 @@ public final class CorosyncConf {
     /** TCP port on which a node listens for its peers, unless {@code jpmxcfs_port} says another. */
     public static final int DEFAULT_PORT = 5410;
 
-    public static final int NODES_MAX = 32;
+    /** Most members of a Raft cluster. A file may name more, since Corosync has no such limit. */
+    public static final int NODES_MAX = Limits.MEMBERS_MAX;
 
     /** Most letters of a cluster's name, as in Proxmox. */
     public static final int CLUSTER_NAME_MAX = 15;
@@ -99,11 +101,7 @@ public final class CorosyncConf {
         Map<String, Integer> linesOfUnique = new HashMap<>(); // by name, id and address
         List<Member> members = new ArrayList<>();
         for (Section node : memberSections(file)) {
-            Member member = readMember(node, linesOfUnique);
-            members.add(member);
-            if (members.stream().filter(Member::voter).count() > NODES_MAX) {
-                throw CorosyncException.at(node.firstLine(), "more than " + NODES_MAX + " nodes");
-            }
+            members.add(readMember(node, linesOfUnique));
         }
         if (list.all(NODE).isEmpty()) {
             throw CorosyncException.at(list.firstLine(), "section 'nodelist' lists no nodes");
@@ -122,9 +120,10 @@ public final class CorosyncConf {
             }
         }
         Map<Integer, List<LinkAddress>> byMember = new HashMap<>();
+        Iterator<Section> sections = memberSections(file).iterator();
         for (Member member : members) {
             List<LinkAddress> addresses = new ArrayList<>();
-            addressesOf(node(member.name()))
+            addressesOf(sections.next())
                     .forEach(
                             (link, at) ->
                                     addresses.add(

@@ -268,19 +268,19 @@ class CorosyncConfTest {
     }
 
     @Test
-    void shouldHoldThirtyTwoNodes() throws Exception {
+    void shouldHoldMoreNodesThanARaftCluster() throws Exception {
         // given
         CorosyncConf conf = CorosyncConf.fresh("home", node(1));
 
         // when
-        for (int id = 2; id <= CorosyncConf.NODES_MAX; id++) {
+        for (int id = 2; id <= 100; id++) {
             conf = conf.withNode(node(id));
         }
 
         // then
-        CorosyncConf full = conf;
-        assertEquals(32, full.members().size());
-        assertRefused("more than 32 nodes", () -> full.withNode(node(33)));
+        CorosyncConf read = CorosyncConf.parse(conf.toBytes());
+        assertEquals(100, read.members().size());
+        assertEquals(99, read.withoutNode(node(40).name()).members().size());
     }
 
     @Test
