@@ -23,6 +23,7 @@ package org.jpmxcfs.fuse.status;
  * @param quorate whether it takes changes; null also if it is away, or of an older version
  * @param trouble the fault of its own for which it takes none; otherwise null
  * @param restartsChecksum true if its program can restart the checksum of the tree; otherwise null
+ * @param membersMax the most members that its program supports; null from an older version
  */
 public record MemberReport(
         String role,
@@ -41,7 +42,8 @@ public record MemberReport(
         String wentOnWithout,
         Boolean quorate,
         String trouble,
-        Boolean restartsChecksum) {
+        Boolean restartsChecksum,
+        Integer membersMax) {
     /** Changes may be missing that were not synced when its machine lost power. */
     public static final String POWER_FAILURE = "power failure";
 
@@ -51,7 +53,7 @@ public record MemberReport(
     public static final MemberReport NONE =
             new MemberReport(
                     null, null, null, null, null, null, null, null, null, null, null, null, null,
-                    null, null, null, null);
+                    null, null, null, null, null);
 
     /** The same of a member that is away: what it was says nothing of what it is. */
     public MemberReport ofAbsent() {
@@ -72,7 +74,8 @@ public record MemberReport(
                 wentOnWithout,
                 null,
                 null,
-                restartsChecksum);
+                restartsChecksum,
+                membersMax);
     }
 
     /** Whether this is known to come from a program that cannot restart the checksum. */

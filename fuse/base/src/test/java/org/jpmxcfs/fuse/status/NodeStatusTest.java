@@ -44,7 +44,8 @@ class NodeStatusTest {
                         "node2",
                         false,
                         "no space",
-                        true);
+                        true,
+                        64);
         Cluster cluster = new RaftStatus("home", 2, true, "a", "leader", 3L, "", 7, "", "x", 1, 2);
         List<Member> members =
                 List.of(

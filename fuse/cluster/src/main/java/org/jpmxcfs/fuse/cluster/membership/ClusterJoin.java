@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.netty.EnrolmentService;
 import org.jpmxcfs.transport.pki.Certificates;
 import org.jpmxcfs.transport.pki.Keys;
@@ -35,6 +36,7 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      * @param publicKey a SubjectPublicKeyInfo
      * @param guests ids of guests that it will bring; null from an older version
      * @param kind null for a node with a mount
+     * @param membersMax the most members that its version supports; null from an older version
      */
     record Request(
             int version,
@@ -47,7 +49,8 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
             int port,
             byte[] publicKey,
             List<Long> guests,
-            Kind kind) {
+            Kind kind,
+            Integer membersMax) {
         Request {
             furtherAddresses = furtherAddresses == null ? List.of() : furtherAddresses;
         }
@@ -149,7 +152,8 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
                         port,
                         keys.getPublic().getEncoded(),
                         guests,
-                        token.kind());
+                        token.kind(),
+                        CorosyncConf.NODES_MAX);
         byte[] message = StatusJson.bytes(request);
         if (message.length > EnrolmentService.REQUEST_BYTES_MAX) {
             throw new UserException(

@@ -41,7 +41,7 @@ public final class PlannedInvitation {
         }
         conf = new MembershipFile(files).read();
         MemberEnrolment.requireFreeName(conf, node);
-        MemberEnrolment.requireRoom(conf, kind);
+        MemberEnrolment.requireRoom(conf, kind, status.order()::membersWithoutLargeClusters);
         if (kind != null) {
             requireKnown(status.order());
         }

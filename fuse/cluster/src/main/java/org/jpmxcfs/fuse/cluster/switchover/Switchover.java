@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
+import org.jpmxcfs.fuse.cluster.membership.MemberLimit;
 import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.files.ClusterLock;
@@ -72,6 +74,12 @@ public final class Switchover implements AutoCloseable {
     public static Switchover begin(SharedFiles files, Engine engine, LongConsumer pauseNanos)
             throws IOException {
         CorosyncConf conf = new MembershipFile(files).read();
+        Optional<String> excess = MemberLimit.excess(conf);
+        if (engine == Engine.NETTY && excess.isPresent()) {
+            throw new UserException(
+                    "corosync.conf does not allow a switch to Raft: %s; keep Corosync, or remove nodes"
+                            .formatted(excess.get()));
+        }
         Switchover begun = new Switchover(files, conf, pauseNanos);
         return begun.lock.hold(
                 locked -> {

@@ -40,6 +40,7 @@ import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.pki.Certificates;
 import org.jpmxcfs.transport.pki.Keys;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +62,7 @@ class EnrolmentTest {
     private SharedFiles files;
     private ClusterIdentity founder;
     private Set<Integer> usedIds = Set.of(0, 1);
+    private Optional<String> olderMembers = Optional.empty();
 
     @BeforeEach
     void found() throws Exception {
@@ -314,7 +316,8 @@ class EnrolmentTest {
         SharedFiles readOnly =
                 new SequencedFiles(node::tree, new Leaderless(node.sequencer(), change -> false));
         MemberEnrolment desk =
-                new MemberEnrolment(readOnly, Set::of, founder.link(), CLOCK, Runnable::run);
+                new MemberEnrolment(
+                        readOnly, Set::of, Optional::empty, founder.link(), CLOCK, Runnable::run);
 
         // when / then
         assertRefused(
@@ -329,6 +332,7 @@ class EnrolmentTest {
                 new MemberEnrolment(
                         files,
                         Set::of,
+                        Optional::empty,
                         founder.link(),
                         CLOCK,
                         task -> {
@@ -339,6 +343,74 @@ class EnrolmentTest {
         assertRefused(
                 "node1 is busy",
                 () -> joining(busy, CLOCK).join(invite("node2"), 0, Optional.empty(), 5410));
+    }
+
+    @Test
+    void shouldAdmitTheThirtyThirdVoterOnlyWhenAllMembersAreNew() throws Exception {
+        // given
+        growTo(32);
+        olderMembers = Optional.of("n7");
+        Token token = invite("node33");
+
+        // when / then
+        assertRefused("n7 may run a jpmxcfs version that supports only 32", () -> join(token));
+        olderMembers = Optional.empty();
+        join(token);
+        assertEquals(33, new MembershipFile(files).read().members().size());
+    }
+
+    @Test
+    void shouldRefuseAnOlderNodeInALargeCluster() throws Exception {
+        // given
+        growTo(40);
+        Token token = invite("node41");
+        ClusterJoin.Request older =
+                new ClusterJoin.Request(
+                        1,
+                        "node41",
+                        0,
+                        token.secret(),
+                        NOW.toEpochMilli(),
+                        "10.0.0.41",
+                        null,
+                        5410,
+                        founder.link().certificate().getPublicKey().getEncoded(),
+                        null,
+                        null,
+                        null);
+
+        // when
+        byte[] answer =
+                desk(CLOCK)
+                        .answer(StatusJson.bytes(older), InetAddress.getLoopbackAddress())
+                        .toCompletableFuture()
+                        .get();
+
+        // then
+        String text = new String(answer, StandardCharsets.UTF_8);
+        assertTrue(text.contains("the jpmxcfs version on node41 supports only 32"), text);
+        assertEquals(40, new MembershipFile(files).read().members().size());
+    }
+
+    @Test
+    void shouldAdmitTheSixtyFourthMemberAndRefuseTheNext() throws Exception {
+        // given
+        growTo(63);
+        olderMembers = Optional.of("n7"); // away since this node started
+
+        // when
+        join(invite("node64"));
+
+        // then
+        assertRefused("has 64 members, which is the maximum", () -> join(invite("node65")));
+    }
+
+    private void growTo(int count) throws IOException {
+        CorosyncConf conf = new MembershipFile(files).read();
+        for (int id = 2; id <= count; id++) {
+            conf = conf.withNode(new Member(id, "n" + id, "10.0.0." + id, 5410, true));
+        }
+        files.replace(CorosyncConf.PATH, conf.toBytes());
     }
 
     @Test
@@ -360,7 +432,8 @@ class EnrolmentTest {
                                 5410,
                                 new byte[91],
                                 List.of(100L),
-                                null));
+                                null,
+                                64));
         long before = node.lastIndex();
 
         for (int i = 0; i < 3_000; i++) {
@@ -427,7 +500,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void shouldExchangeTheFieldsThatOlderVersionsKnow() throws Exception {
+    void shouldKeepTheFieldsThatOlderVersionsKnow() throws Exception {
         // given
         ClusterJoin join = new ClusterJoin(invite("node2"), 5410);
 
@@ -441,7 +514,7 @@ class EnrolmentTest {
 
         // then
         assertEquals(
-                "version node nodeId secret timeMillis address port publicKey guests",
+                "version node nodeId secret timeMillis address port publicKey guests membersMax",
                 fieldsOf(request));
         assertEquals(
                 "clusterId clusterName nodeId address linkCount certificate authority",
@@ -501,7 +574,8 @@ class EnrolmentTest {
     }
 
     private MemberEnrolment desk(InstantSource clock) {
-        return new MemberEnrolment(files, () -> usedIds, founder.link(), clock, Runnable::run);
+        return new MemberEnrolment(
+                files, () -> usedIds, () -> olderMembers, founder.link(), clock, Runnable::run);
     }
 
     private ClusterIdentity join(Token token) throws IOException {

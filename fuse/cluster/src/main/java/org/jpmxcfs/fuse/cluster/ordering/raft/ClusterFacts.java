@@ -100,7 +100,8 @@ record ClusterFacts(
                 status.quorate() && status.waitedInVain() ? missing(status, reports) : null,
                 sequencer.isQuorate(),
                 sequencer.trouble().orElse(null),
-                true);
+                true,
+                CorosyncConf.NODES_MAX);
     }
 
     /** The voters that were not heard since this node started; null if there are none. */

@@ -213,6 +213,7 @@ public final class ClusterMember extends ClusterOrdering {
         return new MemberEnrolment(
                 files.patiently(LockSupport::parkNanos),
                 () -> materializer.tree().ledger().origins(),
+                () -> status().membersWithoutLargeClusters(),
                 identity.link(),
                 InstantSource.system(),
                 enrolment);

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.cluster.membership.ConfigFollower;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
+import org.jpmxcfs.fuse.cluster.membership.MemberLimit;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -153,6 +154,11 @@ final class MemberConfig extends ConfigFollower {
         if (before != null && !isSame && found.configVersion() <= before.configVersion()) {
             return "corosync.conf was not applied: its config_version %d is not higher than the current %d; increase config_version with each change"
                     .formatted(found.configVersion(), before.configVersion());
+        }
+        Optional<String> excess = MemberLimit.excess(found);
+        if (excess.isPresent()) {
+            return "corosync.conf was not applied: %s; remove the further members from the file"
+                    .formatted(excess.get());
         }
         // Each would be looked for at the address of the other.
         for (Member member : found.members()) {

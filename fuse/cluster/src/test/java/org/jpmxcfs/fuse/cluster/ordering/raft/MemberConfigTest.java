@@ -91,6 +91,26 @@ class MemberConfigTest {
     }
 
     @Test
+    void shouldNotTakeAFileWithMoreMembersThanRaftHolds() throws Exception {
+        // given
+        follower.follow();
+        CorosyncConf large = right;
+        for (int id = 3; id <= 65; id++) {
+            large = large.withNode(new Member(id, "n" + id, "10.0.0." + id, 5410, true));
+        }
+
+        // when
+        files.replace(CorosyncConf.PATH, large.toBytes());
+        follower.follow();
+
+        // then
+        assertEquals(
+                "corosync.conf was not applied: it names 65 members, and a Raft cluster has at most 64; remove the further members from the file",
+                follower.trouble());
+        assertEquals(List.of(ONE, TWO), configured);
+    }
+
+    @Test
     void shouldNotTakeAFileThatExchangesMembers() throws Exception {
         // given
         follower.follow();
