@@ -1,6 +1,7 @@
 package org.jpmxcfs.bench.simulation;
 
 import java.util.random.RandomGenerator;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 
@@ -150,6 +151,30 @@ record Plan(
 
     Plan withChunkBytesMax(int bytes) {
         return with(syncsAlways, journalCountMax, ending, slowLineBytes, bytes, hasObservers);
+    }
+
+    /**
+     * The same with the most members. Their messages are many, so it is shorter, batches entries,
+     * and has none of the endings that take minutes.
+     */
+    Plan largest() {
+        return new Plan(
+                nodeCount + Limits.MEMBERS_MAX - memberCountMax(),
+                spareCount,
+                syncsAlways,
+                lossPercent,
+                duplicatePercent,
+                delayMaxMillis,
+                faultEveryMillis / 3,
+                faultMillis / 3,
+                membersChange,
+                16,
+                journalCountMax,
+                copiesReturn,
+                Ending.HEALED,
+                slowLineBytes,
+                chunkBytesMax,
+                hasObservers);
     }
 
     Plan withObservers() {

@@ -97,6 +97,14 @@ final class Simulation {
         return simulation;
     }
 
+    /** Runs a random plan to its end, with the most members that a cluster can have. */
+    static Simulation runLargest(long seed) {
+        RandomGenerator random = new SplittableRandom(seed);
+        Simulation simulation = new Simulation(random.nextLong(), Plan.random(random).largest());
+        simulation.runWithFaults();
+        return simulation;
+    }
+
     /** A cluster that has begun to work. */
     static Simulation settled(long seed, Plan plan) {
         Simulation simulation = new Simulation(seed, plan);

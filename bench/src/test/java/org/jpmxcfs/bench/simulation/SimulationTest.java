@@ -31,6 +31,15 @@ class SimulationTest {
     }
 
     @Test
+    void shouldKeepAllPromisesWithSixtyFourMembers() {
+        Tally tally = new Tally();
+
+        Seeds.play(FIRST, Math.max(1, SEEDS / 125), seed -> tally.add(Simulation.runLargest(seed)));
+
+        assertTrue(tally.acknowledged() > 0, () -> "no work: " + tally);
+    }
+
+    @Test
     void shouldRideThroughShortStallsAndGiveUpQuorumInLongOnes() {
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SHORT_STALLS);
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.LONG_STALL);
