@@ -59,14 +59,15 @@ jobs:
 
   benchmarks:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         debian: ["12", "13"] # Java 17 and 21
     container:
       image: debian:${{ matrix.debian }}
-      options: --init # the runner's own first process collects no zombies
+      # The comparison with the base of a pull request mounts file systems.
+      options: --init --privileged
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5

@@ -2,8 +2,10 @@ package org.jpmxcfs.bench.ci;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -53,6 +55,23 @@ final class BuiltCheckout {
 
     Measurements measured() {
         return measured;
+    }
+
+    /** The directory of the built program, with its launcher. */
+    Path app() throws IOException {
+        Path app = directory.resolve("fuse/target/jpmxcfs").toAbsolutePath();
+        Path bin = Files.createDirectories(app.resolve("bin"));
+        try (DirectoryStream<Path> scripts =
+                Files.newDirectoryStream(directory.resolve("fuse/bin"), "jpmxcfs*")) {
+            for (Path script : scripts) {
+                Files.copy(
+                        script,
+                        bin.resolve(script.getFileName()),
+                        StandardCopyOption.REPLACE_EXISTING,
+                        StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+        return app;
     }
 
     /** An older revision may lack the benchmark of a stage. */

@@ -4,10 +4,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.jmh.CostProfiler;
+import org.jpmxcfs.bench.mount.FollowerComparison;
+import org.jpmxcfs.bench.mount.PacedCalls.Call;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine;
@@ -31,7 +38,8 @@ public final class CiBenchmarks implements Callable<Integer> {
     @Option(
             names = "--against",
             paramLabel = "REVISION",
-            description = "Also build this git revision, run both in turns, and compare the times.")
+            description =
+                    "Also build this git revision, run both in turns, and compare the times; as root also those of paced calls on a Raft follower.")
     private Optional<String> revision = Optional.empty();
 
     @Option(
@@ -78,13 +86,42 @@ public final class CiBenchmarks implements Callable<Integer> {
             }
         }
         own.measured().write(RESULTS.resolve("jmh.json"));
-        if (other.isPresent()) {
-            other.get().measured().write(RESULTS.resolve("jmh-against.json"));
+        if (other.isEmpty()) {
+            return new Summary(own.measured(), budgets, Optional.empty());
         }
-        return new Summary(
-                own.measured(),
-                budgets,
-                other.map(build -> new Summary.Baseline(revision.orElseThrow(), build.measured())));
+        Measurements before = other.get().measured();
+        before.write(RESULTS.resolve("jmh-against.json"));
+        List<PairedTimes> calls = canMount() ? measureFollowers(own, other.get()) : List.of();
+        Summary.Baseline baseline = new Summary.Baseline(revision.orElseThrow(), before, calls);
+        return new Summary(own.measured(), budgets, Optional.of(baseline));
+    }
+
+    private static boolean canMount() {
+        return System.getProperty("user.name").equals("root")
+                && Files.isWritable(Path.of("/dev/fuse"));
+    }
+
+    /** JMH's hot loops do not show what a call costs when the processor's caches are cold. */
+    private List<PairedTimes> measureFollowers(BuiltCheckout own, BuiltCheckout other)
+            throws IOException, InterruptedException {
+        List<Path> apps = List.of(own.app(), other.app());
+        List<List<Map<Call, Double>>> rounds = new ArrayList<>();
+        for (int round = 1; round <= roundCount; round++) {
+            System.err.printf("round %d of %d: calls on a follower%n", round, roundCount);
+            rounds.add(FollowerComparison.round(apps));
+        }
+        return Stream.of(Call.SAVE, Call.LOCK)
+                .map(
+                        call ->
+                                new PairedTimes(
+                                        call.name().toLowerCase(Locale.ROOT) + " on a follower",
+                                        rounds.stream()
+                                                .map(round -> round.get(0).get(call))
+                                                .toList(),
+                                        rounds.stream()
+                                                .map(round -> round.get(1).get(call))
+                                                .toList()))
+                .toList();
     }
 
     /** The builds alternate in going first, since the later run of two tends to be slower. */

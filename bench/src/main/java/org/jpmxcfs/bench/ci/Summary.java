@@ -3,20 +3,19 @@ package org.jpmxcfs.bench.ci;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.bench.jmh.Cost;
-import org.openjdk.jmh.util.ListStatistics;
 
-/** The results as one table in Markdown, with the verdict below it. */
+/** The results as tables in Markdown, with the verdict below them. */
 record Summary(Measurements measured, Budgets budgets, Optional<Baseline> baseline) {
-    private static final double CONFIDENCE = 0.95;
-
-    /** The results of the revision that the times are compared with. */
-    record Baseline(String revision, Measurements measured) {}
+    /**
+     * The results of the revision that the times are compared with.
+     *
+     * @param followerCalls paced calls on real daemons; empty if this machine cannot mount
+     */
+    record Baseline(String revision, Measurements measured, List<PairedTimes> followerCalls) {}
 
     String markdown() {
         List<String> titles = new ArrayList<>(List.of("stage", "µs"));
@@ -31,10 +30,12 @@ record Summary(Measurements measured, Budgets budgets, Optional<Baseline> baseli
         lines.add(row(Collections.nCopies(titles.size(), "---")));
         Stream.of(Stage.values()).map(stage -> row(cells(stage))).forEach(lines::add);
         lines.add("");
+        baseline.ifPresent(other -> lines.addAll(followerTable(other)));
         lines.add(
                 "All figures are for one operation, with budgets in brackets. Errors are 95 %"
                         + " confidence intervals. Times fail nothing.");
         lines.add("");
+        baseline.ifPresent(other -> lines.addAll(losses(other)));
         List<String> violations = budgets.violations(measured);
         if (violations.isEmpty()) {
             lines.add("All costs are within their budgets.");
@@ -47,18 +48,46 @@ record Summary(Measurements measured, Budgets budgets, Optional<Baseline> baseli
         return "| " + String.join(" | ", cells) + " |";
     }
 
+    private static List<String> followerTable(Baseline other) {
+        if (other.followerCalls().isEmpty()) {
+            return List.of(
+                    "Calls on a follower were not measured: that needs root and /dev/fuse.", "");
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add(row(List.of("paced call", "µs", "µs of " + other.revision(), "ratio of times")));
+        lines.add(row(Collections.nCopies(4, "---")));
+        for (PairedTimes call : other.followerCalls()) {
+            lines.add(row(Stream.concat(Stream.of(call.name()), call.cells().stream()).toList()));
+        }
+        lines.add("");
+        return lines;
+    }
+
+    private List<String> losses(Baseline other) {
+        return Stream.concat(
+                        Stream.of(Stage.values()).map(stage -> times(stage, other)),
+                        other.followerCalls().stream())
+                .filter(PairedTimes::isSlower)
+                .map(
+                        times ->
+                                "- **SLOWER:** %s takes more than %s times as long as in %s.\n"
+                                        .formatted(
+                                                times.name(),
+                                                PairedTimes.LOSS_MIN,
+                                                other.revision()))
+                .toList();
+    }
+
+    private PairedTimes times(Stage stage, Baseline other) {
+        return new PairedTimes(stage.key(), measured.micros(stage), other.measured().micros(stage));
+    }
+
     private List<String> cells(Stage stage) {
-        List<Double> micros = measured.micros(stage);
-        List<String> cells = new ArrayList<>(List.of(stage.key(), meanAndError(micros)));
+        List<String> cells = new ArrayList<>(List.of(stage.key()));
         if (baseline.isPresent()) {
-            List<Double> before = baseline.get().measured().micros(stage);
-            cells.add(meanAndError(before));
-            // The two runs of a round are adjacent, so a drift of the machine cancels out.
-            cells.add(
-                    meanAndError(
-                            IntStream.range(0, before.size())
-                                    .mapToObj(round -> micros.get(round) / before.get(round))
-                                    .toList()));
+            cells.addAll(times(stage, baseline.get()).cells());
+        } else {
+            cells.add(PairedTimes.meanAndError(measured.micros(stage)));
         }
         Stream.of(Cost.values()).map(cost -> costCell(stage, cost)).forEach(cells::add);
         return cells;
@@ -72,16 +101,5 @@ record Summary(Measurements measured, Budgets budgets, Optional<Baseline> baseli
         double budget = budgets.of(stage, cost);
         String cell = Budgets.text(counted.getAsDouble()) + " (" + Budgets.text(budget) + ")";
         return counted.getAsDouble() > budget ? "**" + cell + "**" : cell;
-    }
-
-    private static String meanAndError(List<Double> rounds) {
-        if (rounds.isEmpty()) {
-            return "not measured";
-        }
-        ListStatistics statistics = new ListStatistics();
-        rounds.forEach(statistics::addValue);
-        double error = statistics.getMeanErrorAt(CONFIDENCE); // needs three rounds
-        String mean = String.format(Locale.ROOT, "%.2f", statistics.getMean());
-        return Double.isNaN(error) ? mean : String.format(Locale.ROOT, "%s ± %.2f", mean, error);
     }
 }

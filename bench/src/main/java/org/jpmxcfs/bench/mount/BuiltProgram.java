@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
@@ -16,11 +17,20 @@ import picocli.CommandLine.Option;
 
 /** The program under measurement, at the place where {@code bench/run} has built it. */
 final class BuiltProgram {
+    private static final List<String> ALONE = List.of("--node=bench", "--local");
+
     @Option(
             names = "--app",
             required = true,
             description = "Directory of the built jpmxcfs: fuse/target/jpmxcfs.")
     private Path directory;
+
+    /** The program in a directory, for callers without a command line. */
+    static BuiltProgram in(Path directory) {
+        BuiltProgram program = new BuiltProgram();
+        program.directory = directory;
+        return program;
+    }
 
     String launcher() {
         return directory.resolve("bin/jpmxcfs").toString();
@@ -32,7 +42,8 @@ final class BuiltProgram {
      * there.
      */
     Daemon start(Path place, List<String> options) throws IOException {
-        return start(List.of("taskset", "-c", "0"), place, options);
+        List<String> all = Stream.concat(ALONE.stream(), options.stream()).toList();
+        return start(List.of("taskset", "-c", "0"), place, all);
     }
 
     private Daemon start(List<String> prefix, Path place, List<String> options) throws IOException {
@@ -49,8 +60,6 @@ final class BuiltProgram {
                         mountPoint.toString(),
                         "--data-dir=" + place.resolve("data"),
                         "--run-dir=" + run.directory(),
-                        "--node=bench",
-                        "--local",
                         "--no-ipc",
                         "--foreground"));
         command.addAll(options);
@@ -85,6 +94,11 @@ final class BuiltProgram {
 
     /** Starts such a daemon on all processors, as a service does. */
     Daemon startUnpinned(Path place) throws IOException {
-        return start(List.of(), place, List.of());
+        return start(List.of(), place, ALONE);
+    }
+
+    /** The same for a member of a cluster, whose data directory is prepared. */
+    Daemon startMember(Path place, String name) throws IOException {
+        return start(List.of(), place, List.of("--node=" + name));
     }
 }

@@ -6,27 +6,32 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.jpmxcfs.bench.Scratch;
 import picocli.CommandLine.Option;
 
 /**
  * Measures calls as real clients make them: with a pause after each, on daemons that have started a
- * minute ago. The mounts take turns call by call.
+ * minute ago. The mounts take turns call by call, in a random order, since a call pays for the work
+ * that the one before it has set off.
  */
 public final class PacedCalls {
-    private static final Duration PAUSE = Duration.ofMillis(3);
+    static final Duration PAUSE = Duration.ofMillis(3);
     private static final int LATER_CALLS = 6; // times the first; a 99th percentile needs 3,000
     private static final int CLIENT_WARM_UP = 40; // times the first calls
     private static final byte[] CONTENT = new byte[512];
 
-    private enum Call {
+    /** What a client of Proxmox does most often. */
+    public enum Call {
         SAVE,
         READ,
         LOCK;
@@ -92,6 +97,22 @@ public final class PacedCalls {
                 .forEach((call, nanos) -> print(call.label(first, first + times - 1), nanos));
     }
 
+    /** For each mount, the median of each kind of call in microseconds. */
+    static List<Map<Call, Double>> medians(List<Path> mounts, int times, Duration pause)
+            throws IOException {
+        Map<Call, long[][]> nanos = measure(mounts, times, pause);
+        List<Map<Call, Double>> medians = new ArrayList<>();
+        for (int mount = 0; mount < mounts.size(); mount++) {
+            Map<Call, Double> ofMount = new EnumMap<>(Call.class);
+            for (Call call : Call.values()) {
+                long[] sorted = Arrays.stream(nanos.get(call)[mount]).sorted().toArray();
+                ofMount.put(call, micros(sorted, 50));
+            }
+            medians.add(ofMount);
+        }
+        return medians;
+    }
+
     /** The times by kind of call, mount and number. */
     private static Map<Call, long[][]> measure(List<Path> mounts, int times, Duration pause)
             throws IOException {
@@ -106,11 +127,11 @@ public final class PacedCalls {
         for (Call call : Call.values()) {
             nanos.put(call, new long[mounts.size()][times]);
         }
+        List<Integer> order = new ArrayList<>(IntStream.range(0, mounts.size()).boxed().toList());
         for (int i = 0; i < times; i++) {
             for (Call call : Call.values()) {
-                for (int turn = 0; turn < mounts.size(); turn++) {
-                    // In one Corosync cluster, the second caller finds the token already moving.
-                    int mount = (i + turn) % mounts.size();
+                Collections.shuffle(order);
+                for (int mount : order) {
                     String name = "paced" + mount;
                     long begin = System.nanoTime();
                     call.run(mounts.get(mount), name);

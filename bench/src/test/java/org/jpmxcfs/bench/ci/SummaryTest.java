@@ -73,12 +73,43 @@ class SummaryTest {
 
         // when
         String text =
-                new Summary(own, budgets(""), Optional.of(new Summary.Baseline("main", other)))
+                new Summary(
+                                own,
+                                budgets(""),
+                                Optional.of(new Summary.Baseline("main", other, List.of())))
                         .markdown();
 
         // then
         assertTrue(text.contains("| stage | µs | µs of main | ratio of times |"), text);
-        assertTrue(text.contains("| append | 4.00 ± 4.97 | 2.00 ± 2.48 | 2.00 ± 0.00 |"), text);
+        assertTrue(text.contains("| append | 4.00 ± 4.97 | 2.00 ± 2.48 | **2.00 ± 0.00** |"), text);
+        assertTrue(text.contains("Calls on a follower were not measured"), text);
+    }
+
+    @Test
+    void shouldMarkOnlyARatioWhoseWholeIntervalIsAboveTheLimit() throws IOException {
+        // given
+        Measurements same = appends(new Round(1, 0), new Round(1, 0), new Round(1, 0));
+        List<Double> before = List.of(100.0, 100.0, 100.0);
+        List<PairedTimes> calls =
+                List.of(
+                        new PairedTimes("loss", List.of(119.0, 120.0, 121.0), before),
+                        new PairedTimes("noise", List.of(105.0, 120.0, 135.0), before),
+                        new PairedTimes("small", List.of(104.0, 104.0, 104.0), before));
+
+        // when
+        String text =
+                new Summary(
+                                same,
+                                budgets(""),
+                                Optional.of(new Summary.Baseline("main", same, calls)))
+                        .markdown();
+
+        // then
+        assertTrue(
+                text.contains("| loss | 120.00 ± 2.48 | 100.00 ± 0.00 | **1.20 ± 0.02** |"), text);
+        assertEquals(
+                List.of("- **SLOWER:** loss takes more than 1.05 times as long as in main."),
+                text.lines().filter(line -> line.contains("SLOWER")).toList());
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jpmxcfs.log.util.UserException;
 
 /** Finds a port for one of several nodes on the same machine. */
-final class LoopbackPort {
+public final class LoopbackPort {
     // Below Linux's ephemeral ports, so that no outgoing connection takes it while the node is
     // down.
     private static final int FIRST = 20_000;
@@ -19,7 +19,7 @@ final class LoopbackPort {
     private LoopbackPort() {}
 
     /** A port that is free now, and is not among those of nodes that may be down. */
-    static int free(Collection<Integer> reserved) throws IOException {
+    public static int free(Collection<Integer> reserved) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, END);
             if (!reserved.contains(port) && isFree(port)) {
