@@ -16,30 +16,52 @@ import org.jpmxcfs.fuse.it.cluster.Latencies;
 import org.jpmxcfs.fuse.it.cluster.Load;
 import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.cluster.Writes;
+import org.jpmxcfs.fuse.it.corosync.CorosyncDaemon;
 import org.jpmxcfs.fuse.it.corosync.MixedCluster;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.model.Limits;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
- * What a user of the mount feels in a cluster of three daemons on one machine; {@code bench/run
- * cluster} starts it. Where {@code JPMXCFS_PEER} names the program of pmxcfs, three daemons of it
- * in a Corosync cluster of their own take turns with them. A percentile is taken within a round;
- * the median of the rounds is printed.
+ * What a user of the mount feels in a cluster of daemons on one machine; {@code bench/run cluster}
+ * starts it. Where {@code JPMXCFS_PEER} names the program of pmxcfs, as many daemons of it in a
+ * Corosync cluster of their own take turns with them. A percentile is taken within a round; the
+ * median of the rounds is printed.
  */
 @Command(
         name = "cluster",
         description = {
-            "Measure three daemons with mounts in network namespaces.",
-            "Beside them three of pmxcfs, whose program JPMXCFS_PEER names."
+            "Measure a cluster of daemons with mounts in network namespaces.",
+            "Beside them as many of pmxcfs, whose program JPMXCFS_PEER names."
         },
         mixinStandardHelpOptions = true,
-        footer = {"", "Example:", "  bench/run cluster --kills=20"})
+        footer = {
+            "",
+            "Examples:",
+            "  bench/run cluster --kills=20",
+            "  bench/run cluster --nodes=7 --delay=1000 --rounds=0"
+        })
 public final class ClusterBenchmark implements Callable<Integer> {
     private static final int FEW = 20;
     private static final double MILLIS = 1e3;
+
+    @Option(
+            names = "--nodes",
+            defaultValue = "3",
+            description = "Nodes of each cluster, 3 to 64 (default: ${DEFAULT-VALUE}).")
+    private int nodeCount;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "MICROSECONDS",
+            description = "Time that a packet takes from one node to another (default: none).")
+    private int delayMicros;
 
     @Option(
             names = "--count",
@@ -50,7 +72,8 @@ public final class ClusterBenchmark implements Callable<Integer> {
     @Option(
             names = "--rounds",
             defaultValue = "5",
-            description = "Rounds of each cheap kind (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Rounds of each cheap kind; 0 for only the paced calls (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
@@ -81,6 +104,7 @@ public final class ClusterBenchmark implements Callable<Integer> {
     private String javaOptions;
 
     @Mixin private PacedCalls paced;
+    @Spec private CommandSpec spec;
 
     private Cluster cluster;
     private MixedCluster peers; // null where there are none
@@ -92,31 +116,68 @@ public final class ClusterBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (nodeCount < 3 || nodeCount > Limits.MEMBERS_MAX || delayMicros < 0) {
+            throw new ParameterException(
+                    spec.commandLine(), "give 3 to 64 nodes, and no negative delay");
+        }
         printEnvironment();
         String options = "--durability=" + durability;
-        try (Cluster started = Cluster.ofServices(ClusterBenchmark.class, 3, javaOptions, options);
-                MixedCluster beside = MixedCluster.ofPeers(3)) {
+        try (Cluster started =
+                        Cluster.ofServices(
+                                ClusterBenchmark.class, nodeCount, javaOptions, options);
+                MixedCluster beside = MixedCluster.ofPeers(nodeCount)) {
             cluster = started;
             peers = beside;
-            Member leader = cluster.awaitLeader();
-            Member follower = cluster.others(leader).get(0);
-            System.out.println("on a follower:");
-            Path own = Path.of("/proc/self/root" + follower.path(""));
-            paced.run(peers == null ? List.of(own) : List.of(own, peers.path("")));
-            System.err.println("cluster benchmark: warm-up");
-            warmUp(leader);
-            warmUp(follower);
-            System.out.printf("%-42s %21s %21s %15s%n", "", "jpmxcfs", "pmxcfs", "to pmxcfs");
-            System.out.printf(
-                    "%-42s %10s %10s %10s %10s %7s %7s%n",
-                    "operation", "p50", "p99", "p50", "p99", "p50", "p99");
-            measure("on the leader", leader);
-            measure("on a follower", follower);
-            measureLarge("on the leader", leader);
-            measureLarge("on a follower", follower);
-            measureKills();
+            List<DelayedSwitch> switches = new ArrayList<>();
+            try {
+                if (delayMicros > 0) {
+                    delayPackets(switches);
+                }
+                measureAll();
+            } finally {
+                switches.forEach(DelayedSwitch::close);
+            }
         }
         return 0;
+    }
+
+    private void delayPackets(List<DelayedSwitch> switches) throws IOException {
+        switches.add(
+                new DelayedSwitch(
+                        cluster.members().stream().map(Member::host).toList(), delayMicros));
+        if (peers != null) {
+            switches.add(
+                    new DelayedSwitch(
+                            peers.lan().daemons().stream().map(CorosyncDaemon::host).toList(),
+                            delayMicros));
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "a bare round trip takes %.0f µs%n",
+                switches.get(0).roundTripMicros());
+    }
+
+    private void measureAll() throws Exception {
+        Member leader = cluster.awaitLeader();
+        Member follower = cluster.others(leader).get(0);
+        System.out.println("on a follower:");
+        Path own = Path.of("/proc/self/root" + follower.path(""));
+        paced.run(peers == null ? List.of(own) : List.of(own, peers.path("")));
+        if (rounds == 0) {
+            return;
+        }
+        System.err.println("cluster benchmark: warm-up");
+        warmUp(leader);
+        warmUp(follower);
+        System.out.printf("%-42s %21s %21s %15s%n", "", "jpmxcfs", "pmxcfs", "to pmxcfs");
+        System.out.printf(
+                "%-42s %10s %10s %10s %10s %7s %7s%n",
+                "operation", "p50", "p99", "p50", "p99", "p50", "p99");
+        measure("on the leader", leader);
+        measure("on a follower", follower);
+        measureLarge("on the leader", leader);
+        measureLarge("on a follower", follower);
+        measureKills();
     }
 
     private void warmUp(Member member) throws IOException {
@@ -248,8 +309,9 @@ public final class ClusterBenchmark implements Callable<Integer> {
                 Pattern.compile("model name\\s*: (.*)")
                         .matcher(Files.readString(Path.of("/proc/cpuinfo")));
         System.out.printf(
-                "three daemons in network namespaces, one writer; commit %s, %d processors (%s), Linux %s,"
+                "%d daemons in network namespaces, one writer; commit %s, %d processors (%s), Linux %s,"
                         + " Java %s, durability %s, %d rounds of %d operations of a cheap kind%n",
+                nodeCount,
                 commit.status() == 0 ? commit.out().strip() : "unknown",
                 Runtime.getRuntime().availableProcessors(),
                 model.find() ? model.group(1).strip() : "unknown",

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.corosync.CorosyncLan;
 import org.jpmxcfs.fuse.it.corosync.MixedCluster;
 import org.jpmxcfs.fuse.it.corosync.PeerDaemon;
+import org.jpmxcfs.log.model.Limits;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,7 +49,7 @@ import picocli.CommandLine.Spec;
         })
 public final class FailoverBenchmark implements Callable<Integer> {
     private static final int NODES_MIN = 2;
-    private static final int NODES_MAX = 32;
+    private static final int NODES_MAX = Limits.MEMBERS_MAX;
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long BEFORE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long GAP_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
@@ -65,7 +66,7 @@ public final class FailoverBenchmark implements Callable<Integer> {
     @Parameters(
             paramLabel = "N",
             arity = "0..*",
-            description = "Numbers of nodes, 2 to 32 (default: 3 16 32).")
+            description = "Numbers of nodes, 2 to 64 (default: 3 16 32).")
     private List<Integer> sizes = List.of(3, 16, 32);
 
     @Option(
@@ -155,7 +156,7 @@ public final class FailoverBenchmark implements Callable<Integer> {
         for (int size : sizes) {
             if (size < NODES_MIN || size > NODES_MAX) {
                 throw new ParameterException(
-                        spec.commandLine(), size + " nodes: give numbers from 2 to 32");
+                        spec.commandLine(), size + " nodes: give numbers from 2 to 64");
             }
         }
         if (rounds < 1) {

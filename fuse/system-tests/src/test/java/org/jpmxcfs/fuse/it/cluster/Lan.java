@@ -52,6 +52,14 @@ public final class Lan implements AutoCloseable {
             ip("-n", bridge, "link", "set", "p" + number, "master", ISLAND, "up");
         }
 
+        /** Connects the cable to one interface in the switch's namespace, and to nothing else. */
+        public void plugInto(String device) {
+            String coupler = "c" + number;
+            ip("-n", bridge, "link", "add", coupler, "up", "type", "bridge", "forward_delay", "0");
+            ip("-n", bridge, "link", "set", device, "master", coupler, "up");
+            ip("-n", bridge, "link", "set", "p" + number, "master", coupler, "up");
+        }
+
         /** Puts the cable back; harmless where it is in. */
         public void plugIn() {
             ip("-n", bridge, "link", "set", "p" + number, "master", SWITCH, "up");
