@@ -1,9 +1,6 @@
 package org.jpmxcfs.transport.raft.core;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.log.util.Invariants;
@@ -30,8 +27,7 @@ public final class Log {
     private final List<TermStart> terms; // never empty
     private final Membership membership;
     private final int tailBytesMax;
-    private final NavigableMap<Long, Entry> tail = new TreeMap<>(); // the newest, by index
-    private long tailBytes;
+    private final Tail tail = new Tail(); // ends at lastIndex
     private SnapshotMetadata mark;
     private long lastIndex; // mark.index() <= lastIndex
 
@@ -143,8 +139,7 @@ public final class Log {
                 entry.index() == lastIndex + 1, "entry %d after %d", entry.index(), lastIndex);
         lastIndex = entry.index();
         appendTerm(terms, entry.index(), entry.term());
-        tail.put(entry.index(), entry);
-        tailBytes += Weight.of(entry);
+        tail.add(entry);
         membership.appended(entry);
         if (source.isDurableAtOnce()) {
             durableIndex = entry.index();
@@ -169,9 +164,7 @@ public final class Log {
         while (terms.get(terms.size() - 1).index() >= index) {
             terms.remove(terms.size() - 1);
         }
-        while (!tail.isEmpty() && tail.lastKey() >= index) {
-            tailBytes -= Weight.of(tail.pollLastEntry().getValue());
-        }
+        tail.removeFrom(index);
         membership.truncateFrom(index);
         durableIndex = Math.min(durableIndex, lastIndex);
         step.truncateFrom = index;
@@ -185,8 +178,8 @@ public final class Log {
     void trim(long replicatedIndex) {
         long countMax =
                 lastIndex - Math.min(replicatedIndex, deliveredIndex - DELIVERED_TAIL_COUNT_MAX);
-        while (tail.size() > countMax || (tailBytes > tailBytesMax && tail.size() > 1)) {
-            tailBytes -= Weight.of(tail.pollFirstEntry().getValue());
+        while (tail.size() > countMax || (tail.bytes() > tailBytesMax && tail.size() > 1)) {
+            tail.removeOldest();
         }
     }
 
@@ -195,11 +188,10 @@ public final class Log {
      * empty if that entry is unreadable, which is tolerated only after its delivery.
      */
     List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
-        if (tail.containsKey(fromIndex)) {
-            return entriesOfTail(fromIndex, bytesMax, countMax);
+        if (tail.contains(fromIndex)) {
+            return tail.from(fromIndex, bytesMax, countMax);
         }
-        long limit =
-                tail.isEmpty() ? lastIndex + 1 : tail.firstKey(); // those may be about to change
+        long limit = lastIndex + 1 - tail.size(); // those in the tail may be about to change
         int count = (int) Math.min(countMax, limit - fromIndex);
         List<Entry> read = source.entries(fromIndex, bytesMax, count);
         Invariants.check(
@@ -208,19 +200,6 @@ public final class Log {
                 fromIndex,
                 lastIndex);
         return read;
-    }
-
-    private List<Entry> entriesOfTail(long fromIndex, int bytesMax, int countMax) {
-        List<Entry> found = new ArrayList<>();
-        long bytes = 0;
-        for (Entry entry : tail.tailMap(fromIndex).values()) {
-            bytes += Weight.of(entry);
-            if (found.size() == countMax || (!found.isEmpty() && bytes > bytesMax)) {
-                break;
-            }
-            found.add(entry);
-        }
-        return found;
     }
 
     // --- commit and delivery --------------------------------------------------------------------
@@ -275,8 +254,7 @@ public final class Log {
         lastIndex = newMark.index();
         terms.clear();
         terms.add(new TermStart(newMark.index(), newMark.term()));
-        tail.clear();
-        tailBytes = 0;
+        tail.removeFrom(0);
         membership.restartAt(newMark);
         durableIndex = newMark.index();
         committedIndex = newMark.index();
