@@ -12,6 +12,18 @@ public sealed interface Input {
     /** A message of a peer, which is authenticated as node {@code from}. */
     record Received(int from, Message message) implements Input {}
 
+    /**
+     * Replies of followers that have arrived together. A leader's step looks at all peers, so a
+     * step for each reply would cost time that is quadratic in the number of members.
+     */
+    record Replied(List<Received> replies) implements Input {
+        /** Whether a message may be one of them. */
+        public static boolean takes(Message message) {
+            return message instanceof Message.AppendReply
+                    || message instanceof Message.HeartbeatReply;
+        }
+    }
+
     /** There is a new connection to a node: what was sent before may be lost. */
     record Connected(int node) implements Input {}
 

@@ -38,6 +38,8 @@ final class Leader {
     /** Election timeouts between two attempts of a witness to hand leadership over. */
     private static final int HAND_OVER_TIMEOUTS = 10;
 
+    private static final long NO_INDEX = -1;
+
     private record Uncommitted(long index, int origin, int bytes) {}
 
     private final TermState termState;
@@ -49,6 +51,7 @@ final class Leader {
 
     private final Map<Integer, Progress> peers = new TreeMap<>(); // by node id, without this one
     private final Map<Integer, Message.Stopped> stops = new HashMap<>(); // the newest, by node id
+    private long peersAsOf; // index of the committed members that they are; else NO_INDEX
     private boolean active;
     private long openedAt; // index of the entry that opened this leader's term
     private long heartbeatAtNanos;
@@ -108,6 +111,7 @@ final class Leader {
         heartbeatAtNanos = step.nowNanos;
         handOverAtNanos = step.nowNanos;
         openedAt = log.lastIndex() + 1;
+        peersAsOf = NO_INDEX;
         addPeers(step.nowNanos);
         append(new Mutation.TermOpened(), step);
     }
@@ -167,6 +171,9 @@ final class Leader {
 
     /** Commits what a majority has, if an entry of the own term is among it (3.6.2). */
     void commit(Step step) {
+        if (log.committedIndex() == log.lastIndex()) {
+            return;
+        }
         long index = log.membership().reachedByMajority(this::countedIndex);
         if (index <= log.committedIndex() || log.termAt(index) != termState.term()) {
             return;
@@ -224,7 +231,10 @@ final class Leader {
      */
     void replicate(Step step) {
         long now = step.nowNanos;
-        addPeers(now);
+        boolean haveMembersChanged = peersAsOf != log.membership().changedAt();
+        if (haveMembersChanged) {
+            addPeers(now);
+        }
         if (now - heartbeatAtNanos >= 0) {
             heartbeatAtNanos = now + RaftSettings.HEARTBEAT_NANOS;
             committedAtHeartbeat = log.committedIndex();
@@ -252,8 +262,9 @@ final class Leader {
             chooseFastPeers();
         }
         peers.forEach((id, peer) -> replicateTo(id, peer, isNoticeDue, step));
-        if (log.membership().changedAt() <= log.committedIndex()) {
+        if (haveMembersChanged && log.membership().changedAt() <= log.committedIndex()) {
             peers.keySet().removeIf(id -> log.membership().find(id) == null);
+            peersAsOf = log.membership().changedAt();
         }
         if (isTransferring()) {
             continueTransfer(step);

@@ -2,7 +2,9 @@ package org.jpmxcfs.transport.raft.core;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import org.jpmxcfs.log.model.Entry;
@@ -18,14 +20,17 @@ import org.jpmxcfs.transport.raft.core.LogOutline.MembersSince;
 final class Membership {
     private final List<MembersSince> history = new ArrayList<>(); // never empty, index grows
 
+    /** The newest members. A leader looks up each peer in each step. */
+    private final Map<Integer, Member> byId = new HashMap<>();
+
+    private int voterCount; // of the newest members
+
     Membership(SnapshotMetadata mark) {
         restartAt(mark);
     }
 
     void skip(LogOutline outline) {
-        outline.members().stream()
-                .filter(since -> since.index() > changedAt())
-                .forEach(history::add);
+        outline.members().stream().filter(since -> since.index() > changedAt()).forEach(this::add);
     }
 
     List<MembersSince> historyUpTo(long index) {
@@ -34,7 +39,7 @@ final class Membership {
 
     void appended(Entry entry) {
         if (entry.mutation() instanceof Mutation.MembersChanged changed) {
-            history.add(new MembersSince(entry.index(), changed.members()));
+            add(new MembersSince(entry.index(), changed.members()));
         }
     }
 
@@ -42,11 +47,23 @@ final class Membership {
         while (history.size() > 1 && newest().index() >= index) {
             history.remove(history.size() - 1);
         }
+        indexNewest();
     }
 
     void restartAt(SnapshotMetadata mark) {
         history.clear();
-        history.add(new MembersSince(mark.index(), mark.members()));
+        add(new MembersSince(mark.index(), mark.members()));
+    }
+
+    private void add(MembersSince newer) {
+        history.add(newer);
+        indexNewest();
+    }
+
+    private void indexNewest() {
+        byId.clear();
+        members().forEach(member -> byId.put(member.id(), member));
+        voterCount = (int) members().stream().filter(Member::voter).count();
     }
 
     void dropBefore(long index) {
@@ -76,7 +93,7 @@ final class Membership {
     }
 
     Member find(int id) {
-        return find(members(), id);
+        return byId.get(id);
     }
 
     static Member find(List<Member> members, int id) {
@@ -142,11 +159,7 @@ final class Membership {
     }
 
     int voterCount() {
-        int count = 0;
-        for (Member member : members()) {
-            count += member.voter() ? 1 : 0;
-        }
-        return count;
+        return voterCount;
     }
 
     private MembersSince newest() {

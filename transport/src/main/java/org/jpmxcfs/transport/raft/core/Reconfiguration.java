@@ -1,7 +1,9 @@
 package org.jpmxcfs.transport.raft.core;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Mutation;
@@ -12,10 +14,13 @@ import org.jpmxcfs.log.model.Mutation;
  * members catch up before they vote (4.2.1).
  */
 final class Reconfiguration {
+    private static final long NO_INDEX = -1;
+
     private final TermState termState;
     private final Log log;
     private final Leader leader;
-    private List<Member> wanted = List.of(); // empty when nothing was asked for
+    private final Map<Integer, Member> wanted = new LinkedHashMap<>(); // by id; empty before a wish
+    private long reachedAtIndex = NO_INDEX; // of committed members that need no further step
     private long wantedAtIndex; // committed when these members were asked for
 
     Reconfiguration(TermState termState, Log log, Leader leader) {
@@ -25,8 +30,10 @@ final class Reconfiguration {
     }
 
     void setWanted(List<Member> members) {
-        wanted = List.copyOf(members);
+        wanted.clear();
+        members.forEach(member -> wanted.put(member.id(), member));
         wantedAtIndex = log.committedIndex();
+        reachedAtIndex = NO_INDEX;
     }
 
     /** Takes the next step, if the last one is committed and there is one to take. */
@@ -35,10 +42,20 @@ final class Reconfiguration {
         if (wanted.isEmpty() || !leader.isEstablished() || !settled || leader.isTransferring()) {
             return;
         }
+        if (reachedAtIndex == log.membership().changedAt()) {
+            return;
+        }
         List<Member> next = nextMembers(step.nowNanos);
         if (next != null) {
             leader.append(new Mutation.MembersChanged(next), step);
+        } else if (log.membership().members().stream().allMatch(this::isFinal)) {
+            reachedAtIndex = log.membership().changedAt();
         }
+    }
+
+    /** Whether a member waits neither for its removal nor for its vote. */
+    private boolean isFinal(Member member) {
+        return wantedForm(member) != null && member.equals(member.withVote(true));
     }
 
     /** The members after one step, or null when none is due. */
@@ -50,8 +67,8 @@ final class Reconfiguration {
                 return replaced(members, member, next);
             }
         }
-        for (Member member : wanted) {
-            if (Membership.find(members, member.id()) == null
+        for (Member member : wanted.values()) {
+            if (log.membership().find(member.id()) == null
                     && members.size() < Limits.MEMBERS_MAX
                     && !isSecondWitness(member, members)) {
                 return replaced(members, null, member.withVote(false));
@@ -68,7 +85,7 @@ final class Reconfiguration {
 
     /** The wanted form of a member; null if it leaves, also to join again as another kind. */
     private Member wantedForm(Member member) {
-        Member target = Membership.find(wanted, member.id());
+        Member target = wanted.get(member.id());
         return target != null && target.kind() == member.kind() ? target : null;
     }
 

@@ -128,6 +128,8 @@ public final class Replica {
     private void handle(Input input, Step step) {
         if (input instanceof Input.Received received) {
             receive(received.from(), received.message(), step);
+        } else if (input instanceof Input.Replied replied) {
+            replied.replies().forEach(reply -> receive(reply.from(), reply.message(), step));
         } else if (input instanceof Input.Connected connected) {
             submissions.connected(connected.node());
             leader.connected(connected.node(), step.nowNanos);

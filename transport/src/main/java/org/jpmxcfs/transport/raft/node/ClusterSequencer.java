@@ -368,7 +368,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     @Override
     public void received(int from, Message message) {
-        loop.step(new Input.Received(from, message));
+        loop.receive(new Input.Received(from, message));
     }
 
     @Override

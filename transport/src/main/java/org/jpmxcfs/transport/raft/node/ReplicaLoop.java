@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.raft.node;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,6 +66,7 @@ final class ReplicaLoop {
     private final LastDayCounter elections;
     private final PendingCalls calls = new PendingCalls();
     private final Map<Long, CompletableFuture<Void>> receipts = new HashMap<>(); // by wait id
+    private final List<Input.Received> replies = new ArrayList<>(); // of the present batch
     private final Effects effects = new Effects();
     private final Alarm alarm; // rings when the replica or the status is due
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
@@ -244,6 +246,15 @@ final class ReplicaLoop {
         }
         publishQuorum();
         scheduleFinishBatch();
+    }
+
+    void receive(Input.Received received) {
+        if (Input.Replied.takes(received.message())) {
+            replies.add(received);
+            scheduleFinishBatch();
+        } else {
+            step(received);
+        }
     }
 
     private void tick() {
@@ -468,8 +479,13 @@ final class ReplicaLoop {
         }
     }
 
-    /** Sends the messages of a batch, sets the next tick and publishes the status. */
+    /** Takes the replies of a batch, sends its messages, sets the next tick and the status. */
     private void finishBatch() {
+        if (!replies.isEmpty()) {
+            Input replied = new Input.Replied(List.copyOf(replies));
+            replies.clear();
+            step(replied);
+        }
         isFinishScheduled = false;
         completeTransfer();
         if (replica == null) {

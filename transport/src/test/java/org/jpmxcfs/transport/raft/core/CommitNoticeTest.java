@@ -65,6 +65,34 @@ class CommitNoticeTest {
     }
 
     @Test
+    void shouldCommitByRepliesThatArriveTogether() {
+        lead();
+        step(submitted(1));
+        step(submitted(2));
+
+        Step step = step(together(accepted(2), accepted(3)));
+
+        assertEquals(3, replica.log().committedIndex());
+        assertEquals(2, step.deliver.size());
+    }
+
+    @Test
+    void shouldCommitNothingAfterAReplyOfALaterTermAmongThem() {
+        lead();
+        step(submitted(1));
+
+        step(together(new Message.HeartbeatReply(2, 0, 42, false), accepted(2)));
+
+        assertEquals(Role.FOLLOWER, replica.termState().role());
+        assertEquals(1, replica.log().committedIndex());
+    }
+
+    private static Input together(Message ofSecond, Message ofThird) {
+        return new Input.Replied(
+                List.of(new Input.Received(2, ofSecond), new Input.Received(3, ofThird)));
+    }
+
+    @Test
     void shouldTellWithTheNextEntriesWhenTheyComeFirst() {
         // given a leader that has committed something of its own
         lead();
