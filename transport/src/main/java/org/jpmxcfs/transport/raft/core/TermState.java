@@ -18,6 +18,12 @@ import org.jpmxcfs.transport.raft.wire.Message;
  * until its term has a leader or ends, also during its next pre-vote.
  */
 public final class TermState {
+    private static final long WIDTH_NANOS =
+            RaftSettings.ELECTION_NANOS_MAX - RaftSettings.ELECTION_NANOS_MIN;
+
+    /** See {@link #staggerNanos}. */
+    private static final int VOTERS_PER_WIDTH = 16;
+
     private final int self;
     private final RecoveryDoubt recoveryDoubt;
     private final RandomGenerator random;
@@ -122,10 +128,21 @@ public final class TermState {
      * nodes time to be elected before.
      */
     private void resetElectionTimer(int factor, long nowNanos) {
-        long width = factor * (RaftSettings.ELECTION_NANOS_MAX - RaftSettings.ELECTION_NANOS_MIN);
+        long width = factor * WIDTH_NANOS;
         long earliest = nowNanos + factor * RaftSettings.ELECTION_NANOS_MIN;
         electionAtNanos =
                 earliest + random.nextLong(width) + (log.membership().isWitness(self) ? width : 0);
+        electionAtNanos += factor * staggerNanos();
+    }
+
+    /**
+     * A random delay of an election in a large cluster, where each candidate costs a message to
+     * every voter and an answer. It is a whole number of widths, so that no more than {@value
+     * #VOTERS_PER_WIDTH} voters share a width on average, and the first of them is not late.
+     */
+    private long staggerNanos() {
+        int widthCount = 1 + (log.membership().voterCount() - 1) / VOTERS_PER_WIDTH;
+        return widthCount > 1 ? random.nextLong(widthCount) * WIDTH_NANOS : 0;
     }
 
     /** Gives the leader, or the election in which this node has voted, time to be heard. */
@@ -296,7 +313,8 @@ public final class TermState {
         boolean isFollower = role == Role.FOLLOWER;
         if (!isIgnored && isFollower && !log.isUpToDate(request.lastTerm(), request.lastIndex())) {
             // The candidate misses the leader, too, and cannot win: this journal is more complete.
-            electionAtNanos = step.nowNanos;
+            electionAtNanos =
+                    step.nowNanos + Math.min(electionAtNanos - step.nowNanos, staggerNanos());
         }
         if (granted && !request.preVote()) {
             voteFor(from, step);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.model.Member;
@@ -124,6 +125,22 @@ class RestTest {
         Input older = new Input.Received(3, new Message.Heartbeat(0, 0, 0, 0));
         assertEquals(1, follower.step(older, now).send.size());
         assertEquals(1, follower.step(older, now).send.size());
+    }
+
+    @Test
+    void shouldAskForVotesLessOftenAmongManyVoters() {
+        // Their timeouts are 0.3 to 0.6 s, and 0.3 to 1.5 s.
+        assertEquals(200, preVotesIn90Seconds(16), 10);
+        assertEquals(100, preVotesIn90Seconds(64), 10);
+    }
+
+    private int preVotesIn90Seconds(int voterCount) {
+        Replica replica = CommitNoticeTest.replica(settings, CommitNoticeTest.members(voterCount));
+        int requestCount = 0;
+        for (long time = 0; time < TimeUnit.SECONDS.toNanos(90); time += replica.restNanos(time)) {
+            requestCount += replica.step(new Input.Tick(), time).send.size();
+        }
+        return requestCount / (voterCount - 1);
     }
 
     private void sleep(Replica replica) {
