@@ -2,6 +2,8 @@ package org.jpmxcfs.transport.netty;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFactory;
@@ -79,6 +81,22 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     private static final WriteBufferWaterMark WRITTEN_BYTES =
             new WriteBufferWaterMark(16 << 10, 32 << 10);
+
+    /**
+     * One arena with chunks of 512 KiB. With Netty's default, the adaptive allocator, a write takes
+     * a tenth longer while the processor's caches are cold.
+     */
+    private static final ByteBufAllocator BUFFERS =
+            new PooledByteBufAllocator(
+                    /* preferDirect= */ true,
+                    /* nHeapArena= */ 1,
+                    /* nDirectArena= */ 1,
+                    /* pageSize= */ 8 << 10,
+                    /* maxOrder= */ 6,
+                    PooledByteBufAllocator.defaultSmallCacheSize(),
+                    PooledByteBufAllocator.defaultNormalCacheSize(),
+                    /* useCacheForAllThreads= */ false);
+
     private static final long FAREWELL_SECONDS_MAX = 1;
 
     private final NettyLinks links;
@@ -188,6 +206,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 .setTcpNoDelay(true)
                 .setKeepAlive(true)
                 .setSendBufferSize(SOCKET_BYTES)
+                .setAllocator(BUFFERS)
                 .setWriteBufferWaterMark(WRITTEN_BYTES);
         try {
             fresh.pipeline()
