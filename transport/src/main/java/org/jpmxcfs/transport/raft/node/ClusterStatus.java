@@ -119,11 +119,12 @@ public record ClusterStatus(
 
     /** Name of a member by its node id; empty if unknown. */
     public String nameOf(int id) {
-        return members.stream()
-                .filter(member -> member.id() == id)
-                .map(Member::name)
-                .findFirst()
-                .orElse("");
+        for (Member member : members) { // no stream: callers ask for each of up to 64 members
+            if (member.id() == id) {
+                return member.name();
+            }
+        }
+        return "";
     }
 
     /** A member in a message: its name, or its id if the name is unknown. */

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -269,6 +270,9 @@ public final class ClusterMember extends ClusterOrdering {
             return 0;
         }
         String node = nodeOfGuest(rename.from()).isEmpty() ? "" : nodeOfGuest(rename.to());
+        if (node.isEmpty()) {
+            return 0;
+        }
         ClusterStatus status = sequencer.status();
         boolean isLeaderOlder = links.lacksRelay(status.leader());
         return status.members().stream()
@@ -452,13 +456,12 @@ public final class ClusterMember extends ClusterOrdering {
      */
     private Stream<Member> shownMembers() {
         List<Member> configured = config.members();
+        Set<Integer> configuredIds =
+                configured.stream().map(Member::id).collect(Collectors.toSet());
         Stream<Member> waiting =
                 sequencer.status().committedMembers().stream()
                         .filter(Member::voter)
-                        .filter(
-                                voter ->
-                                        configured.stream()
-                                                .noneMatch(other -> other.id() == voter.id()));
+                        .filter(voter -> !configuredIds.contains(voter.id()));
         return Stream.concat(configured.stream(), waiting);
     }
 

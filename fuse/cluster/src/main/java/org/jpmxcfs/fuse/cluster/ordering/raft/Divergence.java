@@ -139,7 +139,7 @@ final class Divergence {
         others.remove(member);
     }
 
-    /** Publishes new checksums, and compares the known ones. Called about once a second. */
+    /** Publishes new checksums, and compares the known ones. Called in each round. */
     void compare() {
         if (!own.isEmpty() && own.lastKey() > publishedIndex) {
             publishedIndex = own.lastKey();

@@ -34,7 +34,9 @@ final class MemberExchange {
     private static final String DIGEST_KEY = "d";
     private static final char STATUS = 's';
 
-    private static final long EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Each member sends to all others in a round, so rounds are a second longer for this many. */
+    private static final int MEMBERS_PER_SECOND = 16;
+
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10); // without news
     private static final long STATUS_MILLIS = 120; // after that time it has the newest indexes
 
@@ -56,7 +58,7 @@ final class MemberExchange {
     private volatile long announcedNanos;
 
     // For the loop thread.
-    private int promptReports; // go out each second, so that others compare the clocks
+    private int promptReports; // go out in each round, so that others compare the clocks
     private List<Integer> voters = List.of();
 
     /**
@@ -141,7 +143,9 @@ final class MemberExchange {
         reports.linkChanged(member, isUp);
         if (isUp) {
             promptReports = MemberReports.CLOCKS_COMPARED; // it may know nothing of this one
-            nextRound.set(0, System.nanoTime());
+            // The member has got the newest report. While that is fresh, further links can wait.
+            long nowNanos = System.nanoTime();
+            nextRound.set(announcedNanos + roundNanos() / 8 - nowNanos, nowNanos);
         }
     }
 
@@ -178,11 +182,9 @@ final class MemberExchange {
                         .formatted(fromIndex));
     }
 
-    // --- each second ----------------------------------------------------------------------------
+    // --- each round -----------------------------------------------------------------------------
 
-    /**
-     * Sends other members what is new, and compares the states: each second while one is linked.
-     */
+    /** Sends other members what is new, and compares the states; repeats while one is linked. */
     void round() {
         try {
             if (config.isReportDue()) {
@@ -203,8 +205,12 @@ final class MemberExchange {
             LOG.error("the trees of the nodes could not be compared; retrying", e);
         }
         if (reports.hasLinks()) {
-            nextRound.set(EXCHANGE_NANOS, System.nanoTime());
+            nextRound.set(roundNanos(), System.nanoTime());
         }
+    }
+
+    private long roundNanos() {
+        return TimeUnit.SECONDS.toNanos(1 + Math.max(0, voters.size() - 1) / MEMBERS_PER_SECOND);
     }
 
     private void publishDigest() {
