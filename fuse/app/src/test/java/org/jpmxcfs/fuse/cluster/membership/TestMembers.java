@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.ordering.raft.ClusterMember;
@@ -27,7 +27,7 @@ import org.jpmxcfs.transport.raft.node.RollbackDetector;
 /** Members of a cluster over TLS, without mounts, each with a directory as its machine. */
 public final class TestMembers {
     private final Path dir;
-    private final List<Running> running = new ArrayList<>();
+    private final List<Running> running = new CopyOnWriteArrayList<>();
     private int machines;
 
     /** No members yet; their machines will be in {@code dir}. */
@@ -43,6 +43,7 @@ public final class TestMembers {
         public final Recovery.Opened storage;
         public final ClusterMember member;
         public final SharedFiles files;
+        public final StatusEntries entries;
 
         Running(Path machine, String name) throws IOException {
             this.name = name;
@@ -66,7 +67,8 @@ public final class TestMembers {
                             Durability.BATCH,
                             Optional.of(machine.resolve("etc/corosync/corosync.conf")),
                             rollback);
-            member.begin(new StatusEntries(name, () -> System.nanoTime() / 1_000_000_000));
+            entries = new StatusEntries(name, () -> System.nanoTime() / 1_000_000_000);
+            member.begin(entries);
             files =
                     new SequencedFiles(storage.materializer()::tree, member.sequencer())
                             .patiently(LockSupport::parkNanos);
