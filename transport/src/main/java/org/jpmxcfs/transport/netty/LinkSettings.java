@@ -40,7 +40,7 @@ public record LinkSettings(
 
     static final long RETRY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Limit for unauthenticated connections; for one more the oldest is closed. */
+    /** Limit for unauthenticated connections, besides one for each path to a member. */
     static final int UNIDENTIFIED_MAX = 64;
 
     /** A ping after 500 ms, 2 s of silence, 3 s until both nodes dial, queues of 8 MiB. */

@@ -52,6 +52,12 @@ public final class NettyLinks implements Links, AutoCloseable {
     /** Most published keys: the status entries of a node, and as many samples. */
     private static final int KEYS_MAX = 8192;
 
+    /**
+     * For each peer, the pause after values were sent. Values come in bursts, and those of a pause
+     * share one packet to each peer.
+     */
+    private static final long VALUES_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
     /** While this process was suspended, it could not hear others: a longer gap counts as this. */
     private static final long GAP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -88,7 +94,9 @@ public final class NettyLinks implements Links, AutoCloseable {
     private long tickedNanos = System.nanoTime();
     private boolean isTickSoon;
     // By key: however long the loop is held up, one value of each waits for it. Any thread.
-    private final Map<String, byte[]> unpublished = new ConcurrentHashMap<>();
+    private final Map<String, byte[]> unpublished = new LinkedHashMap<>(); // guarded by itself
+    private final Alarm nextValues;
+    private long valuesDueNanos = System.nanoTime(); // the earliest time for more values
     private final Map<Integer, PeerLink> byId = new HashMap<>();
     private MtuProbe probe; // the newest; null before the first
     private long probedNanos;
@@ -123,6 +131,7 @@ public final class NettyLinks implements Links, AutoCloseable {
         this.enrolment = enrolment;
         this.tls = new Tls(identity);
         this.nextTick = new Alarm(this.loop, this::tick);
+        this.nextValues = new Alarm(this.loop, this::sendUnpublished);
         dateTrouble().ifPresent(LOG::warn);
         try {
             sockets = new ListeningSockets(this.loop, listen, names, this::accept);
@@ -241,11 +250,14 @@ public final class NettyLinks implements Links, AutoCloseable {
 
     // --- nodes that dial ------------------------------------------------------------------------
 
-    /** Limits connections that are not identified: the oldest is closed first. */
+    /**
+     * Limits connections that are not identified: the oldest is closed first. After a start of this
+     * node, all members may dial on all links at once.
+     */
     private void accept(SocketChannel fresh) {
         unidentified.add(PeerConnection.accept(this, fresh));
         tickSoon();
-        if (unidentified.size() > LinkSettings.UNIDENTIFIED_MAX) {
+        if (unidentified.size() > LinkSettings.UNIDENTIFIED_MAX + paths().size()) {
             unidentified.iterator().next().end("");
             log.warn(
                     NettyLinks.class,
@@ -435,12 +447,38 @@ public final class NettyLinks implements Links, AutoCloseable {
                             + value.length
                             + " bytes)");
         }
-        if (unpublished.put(key, value.clone()) == null) {
-            runOnLoop(() -> sendValue(key, unpublished.remove(key)));
+        boolean isFirst;
+        synchronized (unpublished) {
+            isFirst = unpublished.isEmpty();
+            unpublished.put(key, value.clone());
+        }
+        if (isFirst) {
+            runOnLoop(this::sendUnpublishedWhenDue);
         }
     }
 
-    private void sendValue(String key, byte[] value) {
+    private void sendUnpublishedWhenDue() {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - valuesDueNanos >= 0) {
+            sendUnpublished();
+        } else {
+            nextValues.set(valuesDueNanos - nowNanos, nowNanos);
+        }
+    }
+
+    private void sendUnpublished() {
+        Map<String, byte[]> taken;
+        synchronized (unpublished) {
+            taken = new LinkedHashMap<>(unpublished);
+            unpublished.clear();
+        }
+        taken.forEach(this::store);
+        taken.keySet().retainAll(values.keySet());
+        byId.values().forEach(peerLink -> peerLink.sendValues(taken.keySet()));
+        valuesDueNanos = System.nanoTime() + VALUES_PAUSE_NANOS * byId.size();
+    }
+
+    private void store(String key, byte[] value) {
         if (values.size() >= KEYS_MAX && !values.containsKey(key)) {
             // A disconnected member that has a deleted value keeps it until this node restarts.
             values.values().removeIf(old -> old.length == 0);
@@ -452,7 +490,6 @@ public final class NettyLinks implements Links, AutoCloseable {
             }
         }
         values.put(key, value);
-        byId.values().forEach(peerLink -> peerLink.sendValues(List.of(key)));
     }
 
     /** Each linked member by node id. Any thread. */
@@ -488,6 +525,8 @@ public final class NettyLinks implements Links, AutoCloseable {
     }
 
     private void closeAll() {
+        nextValues.clear();
+        sendUnpublished();
         sockets.close();
         closeProbe();
         List.copyOf(unidentified).forEach(connection -> connection.end(""));

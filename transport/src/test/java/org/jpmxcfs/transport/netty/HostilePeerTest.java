@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.transport.FreePort;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.AfterAll;
@@ -329,6 +331,31 @@ class HostilePeerTest {
             Await.until("most are closed", () -> closed(idle) >= 900);
         } finally {
             for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void shouldLetAllMembersOfALargeClusterDialAtOnce() throws IOException {
+        int closedPort = FreePort.next();
+        List<Socket> dialling = new ArrayList<>();
+        try (TestNode last = new TestNode(cluster.identity(64))) {
+            last.connect(
+                    IntStream.range(1, 64)
+                            .mapToObj(
+                                    id ->
+                                            new Member(
+                                                    id, "node" + id, "127.0.0.1", closedPort, true))
+                            .toArray(Member[]::new));
+
+            for (int i = 0; i < 2 * 63; i++) { // on two links
+                dialling.add(RawTls.plain(last.port()));
+            }
+
+            Await.until("all wait", () -> last.fromLoop(last.links.unidentified::size) == 2 * 63);
+        } finally {
+            for (Socket socket : dialling) {
                 socket.close();
             }
         }

@@ -366,6 +366,25 @@ class NettyLinksTest {
     }
 
     @Test
+    void shouldSendTheValuesThatWaitBeforeItCloses() throws IOException {
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2))) {
+            one.connect(two);
+            two.connect(one);
+            one.awaitUp(2);
+            two.awaitUp(1);
+
+            two.onLoop(
+                    () -> {
+                        two.publish("key", "last");
+                        two.links.close();
+                    });
+
+            one.awaitPublished(2, "key", "last");
+        }
+    }
+
+    @Test
     void shouldCloseTwiceAndByTheLoopToo() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(cluster.identity(2))) {
