@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -486,6 +487,50 @@ class AuditTrailTest {
             assertEquals(a.lastIndex(), news.head().index());
             assertEquals(90, news.known().size());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {32, 128})
+    void shouldKeepAndPublishTheLaterHashesOfThe31NextNodes(int nodeCount) throws Exception {
+        // given this node in the last place but ten, and pmxcfs on a node after each one
+        List<String> names = IntStream.range(0, nodeCount).mapToObj("n%03d"::formatted).toList();
+        int own = nodeCount - 11;
+        StatusEntries entries = new StatusEntries(names.get(own), () -> 0);
+        try (StoredNode node = StoredNode.open(dataDir);
+                AuditTrail trail = trail(names.get(own), node, entries)) {
+            trail.advance();
+            // when
+            for (int index = 1; index <= 2; index++) {
+                for (String name : names) {
+                    ChainHead head = new ChainHead(new UUID(0, name.hashCode()), index, "x");
+                    byte[] news = StatusJson.bytes(new KnownHashes.News(head, head, List.of()));
+                    entries.receive(name, "jpmxcfs-audit", news);
+                    entries.receive(name + "-pmxcfs", "version", new byte[] {1});
+                }
+                trail.exchange(entries);
+            }
+        }
+        // then
+        List<String> next =
+                IntStream.rangeClosed(own + 1, own + 31)
+                        .mapToObj(place -> names.get(place % nodeCount))
+                        .flatMap(name -> Stream.of(name, KnownHashes.archiveOf(name)))
+                        .sorted()
+                        .toList();
+        byte[] published = entries.get(names.get(own), "jpmxcfs-audit").orElseThrow();
+        List<KnownHashes.Known> kept = KnownHashes.of(new DataDirectory(dataDir)).all();
+        assertEquals(next, ownersAt(2, StatusJson.read(published, KnownHashes.News.class).known()));
+        assertEquals(next, ownersAt(2, kept));
+        assertEquals(
+                2 * (nodeCount - 1), kept.stream().map(KnownHashes.Known::of).distinct().count());
+    }
+
+    private static List<String> ownersAt(long index, List<KnownHashes.Known> hashes) {
+        return hashes.stream()
+                .filter(known -> known.head().index() == index)
+                .map(KnownHashes.Known::of)
+                .sorted()
+                .toList();
     }
 
     @Test

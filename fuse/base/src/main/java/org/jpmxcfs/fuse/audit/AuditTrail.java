@@ -9,8 +9,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
@@ -57,7 +59,10 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     /** Each time costs about 20 KB on the disk, as much as half a minute of an idle HA cluster. */
     private static final long ADVANCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** Each takes up to 350 bytes of a status value. */
+    /** Most nodes whose hashes this node keeps recording. Each costs up to 1 MB of memory. */
+    private static final int FOLLOWED_MAX = 31;
+
+    /** Each takes up to 350 bytes of a status value. A followed node needs two. */
     private static final int PUBLISHED_MAX = 90;
 
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -352,11 +357,14 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     void exchange(StatusEntries entries) throws IOException {
         long now = System.currentTimeMillis();
-        for (String node : entries.nodes()) {
-            if (!node.equals(nodeName)) {
-                entries.get(node, STATUS_KEY)
-                        .flatMap(value -> StatusJson.find(value, News.class))
-                        .ifPresent(news -> receive(node, news, now));
+        int count = 0;
+        for (String node : othersInRingOrder(entries)) {
+            Optional<News> news =
+                    entries.get(node, STATUS_KEY)
+                            .flatMap(value -> StatusJson.find(value, News.class));
+            if (news.isPresent()) {
+                receive(node, news.get(), now, count < FOLLOWED_MAX);
+                count++;
             }
         }
         publish(entries);
@@ -382,6 +390,14 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         }
     }
 
+    /** By name, beginning after this node, so that each node has equally many that follow it. */
+    private List<String> othersInRingOrder(StatusEntries entries) {
+        NavigableSet<String> names = new TreeSet<>(entries.nodes());
+        List<String> others = new ArrayList<>(names.tailSet(nodeName, false));
+        others.addAll(names.headSet(nodeName, false));
+        return others;
+    }
+
     private Optional<ChainHead> archiveHead() {
         return archive.state().flatMap(Archive.State::head);
     }
@@ -404,7 +420,8 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         return sinceNanos == null || System.nanoTime() - sinceNanos > nanos;
     }
 
-    private void receive(String node, News news, long nowMillis) {
+    /** Of a node that is not followed, one hash is kept for {@link KnownHashes#missing}. */
+    private void receive(String node, News news, long nowMillis, boolean isFollowed) {
         Stream.of(
                         new Known(nodeName, node, nowMillis, news.head()),
                         new Known(
@@ -413,6 +430,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                                 nowMillis,
                                 news.archiveHead()))
                 .filter(Known::isWhole)
+                .filter(hash -> isFollowed || !known.hasSeriesOf(hash))
                 .forEach(known::add);
         news.known().stream()
                 .filter(

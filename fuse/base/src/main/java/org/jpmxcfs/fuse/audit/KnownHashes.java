@@ -125,13 +125,18 @@ public final class KnownHashes {
 
     /** Adds a hash, in the place of an earlier one of the same hour. */
     void add(Known known) {
-        String series = known.key() + '\t';
-        String first = byHour.ceilingKey(series);
-        hasNewNode |= first == null || !first.startsWith(series);
+        hasNewNode |= !hasSeriesOf(known);
         byHour.merge(
-                series + "%010d".formatted(known.hour()),
+                known.key() + "\t%010d".formatted(known.hour()),
                 known,
                 (old, fresh) -> fresh.timeMillis() >= old.timeMillis() ? fresh : old);
+    }
+
+    /** Whether there is a hash of the same journal, remembered by the same node. */
+    boolean hasSeriesOf(Known known) {
+        String series = known.key() + '\t';
+        String first = byHour.ceilingKey(series);
+        return first != null && first.startsWith(series);
     }
 
     /** All hashes; those of one journal, as remembered by one node, oldest first. */
