@@ -6,10 +6,11 @@ import { hourBar } from './hour.js';
 const DAY_SECONDS = 86_400;
 const EXPIRES_SOON_DAYS = 30;
 const LAG_MAX = 100;
+const LAG_PER_MEMBER_MAX = 3; // with HA, a node appends about 2 entries between two reports of the lag
 
 /** How many entries a member may be behind and still count as well. */
-function isBehind(member) {
-  return member.online && member.lag > LAG_MAX;
+function isBehind(member, memberCount) {
+  return member.online && member.lag > Math.max(LAG_MAX, LAG_PER_MEMBER_MAX * memberCount);
 }
 
 /** Days until a member's certificate expires; undefined where it has none. */
@@ -39,12 +40,12 @@ export function memberTable(members, samples) {
       <thead>
         <tr><th>Member</th><th>Last hour</th>${columns.map(({ title }) => html`<th>${title}</th>`)}</tr>
       </thead>
-      <tbody>${members.map(member => row(member, columns, samples))}</tbody>
+      <tbody>${members.map(member => row(member, members.length, columns, samples))}</tbody>
     </table>`;
 }
 
-function row(member, columns, samples) {
-  const state = stateOf(member);
+function row(member, memberCount, columns, samples) {
+  const state = stateOf(member, memberCount);
   return html`
     <tr data-member=${member.name}>
       <th scope="row">
@@ -68,11 +69,11 @@ function certificate(member) {
   return days < 0 ? 'expired' : `${number(days)} days`;
 }
 
-function stateOf(member) {
-  return member.online ? (isBehind(member) ? 'slow' : 'well') : 'away';
+function stateOf(member, memberCount) {
+  return member.online ? (isBehind(member, memberCount) ? 'slow' : 'well') : 'away';
 }
 
 function stateThen(sample, name) {
   const member = sample.members.find(other => other.name === name);
-  return member && stateOf(member);
+  return member && stateOf(member, sample.members.length);
 }
