@@ -70,6 +70,20 @@ sub periods_of {
     return @periods;
 }
 
+# Merges the periods that overlap or touch, given in the order of their starts. All of them may exceed a request's size.
+sub merged {
+    my (@periods) = @_;
+    my @merged;
+    for my $period (@periods) {
+        if (!@merged || $period->{after} > $merged[-1]{last}) {
+            push @merged, { %$period{qw(after last endMillis)} };
+        } elsif ($period->{last} > $merged[-1]{last}) {
+            $merged[-1]{$_} = $period->{$_} for qw(last endMillis);
+        }
+    }
+    return @merged;
+}
+
 # Proxmox forwards a request only once.
 sub is_forwarded {
     my $client = (PVE::RPCEnvironment::get()->get_client_ip() // '') =~ s/\A::ffff://r;
@@ -176,7 +190,7 @@ sub changes {
         (map { ($_ => 0 + ($parameters->{$_} // 0)) } qw(since until before limit)),
     );
     my @others = grep { $_ ne PVE::INotify::nodename() } recording_nodes();
-    my @elsewhere = map { +{ %$_{qw(after last endMillis)} } } periods_of(@others);
+    my @elsewhere = merged(periods_of(@others));
     my %request = (user => $user, query => \%query, elsewhere => \@elsewhere);
     my $page = Jpmxcfs::Daemon::ask({ request => 'tab-changes', %request });
     # An older daemon ignores these filters.

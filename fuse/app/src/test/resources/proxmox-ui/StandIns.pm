@@ -11,6 +11,7 @@ our %ANNOUNCED;
 our %PERIODS;
 our $CLIENT;
 our @ROLE;
+our @MORE_ONLINE;
 our $PAGE = '<script src="/pve2/js/pvemanagerlib.js?ver=9"></script>';
 
 $INC{"$_.pm"} = __FILE__
@@ -21,12 +22,15 @@ sub PVE::Storage::APIVER { return 15 }
 sub PVE::Storage::Plugin::register { die "registered as a kind of storage\n" }
 sub PVE::INotify::nodename { return 'node1' }
 sub PVE::Cluster::get_nodelist { return [qw(node1 node2 node3)] }
-sub PVE::Cluster::get_members { return { node1 => { online => 1 }, node2 => { online => 1, ip => '2' } } }
 sub PVE::Cluster::get_vmlist { return { ids => { 100 => {}, 101 => {} } } }
 sub PVE::Cluster::get_node_kv { return { $_[0] =~ /periods/ ? %PERIODS : %ANNOUNCED } }
 sub PVE::Cluster::broadcast_node_kv { return defined $_[1] && warn "announced $_[0]\n" }
 sub PVE::Cluster::get_guest_config_properties { return ($_[1] // 200) == 200 ? { 200 => {} } : {} }
 sub PVE::APIServer::Utils::read_proxy_config { return {} }
+
+sub PVE::Cluster::get_members {
+    return { (map { ($_ => { online => 1 }) } 'node1', @MORE_ONLINE), node2 => { online => 1, ip => '2' } };
+}
 
 sub PVE::Exception::new {
     my ($class, $message, %more) = @_;

@@ -18,6 +18,7 @@ BEGIN {
 my ($directory, $action, @words) = map { /(.*)/s } @ARGV;
 local $Jpmxcfs::Daemon::DIRECTORY = $Jpmxcfs::Daemon::DIRECTORY = $directory;
 my %parameters = map { /(\w+)=(.*)/ } @words;
+%StandIns::PERIODS = map { /^of_(.*)/ ? ($1 => "covers $parameters{$_}" =~ tr/+/ /r) : () } keys %parameters;
 my $json = JSON::PP->new->canonical->utf8;
 
 if ($action eq 'routes') {
@@ -30,11 +31,12 @@ if ($action eq 'routes') {
     print PVE::Service::pveproxy::get_index()->content;
 } elsif ($action eq 'source') {
     %StandIns::ANNOUNCED = %parameters;
-    %StandIns::PERIODS = map { /^of_(.*)/ ? ($1 => "covers $parameters{$_}" =~ tr/+/ /r) : () } keys %parameters;
     $StandIns::CLIENT = $parameters{client};
     print eval { $StandIns::ROUTES{changes}{proxyto_callback}->(undef, undef, \%parameters) } // $@;
 } else {
     %StandIns::ANNOUNCED = map { ($_ => 1) } grep { /^node\d$/ } keys %parameters;
+    @StandIns::MORE_ONLINE = grep { !/^node[123]$/ } keys %StandIns::PERIODS;
+    $StandIns::ANNOUNCED{$_} = 1 for @StandIns::MORE_ONLINE;
     @StandIns::ROLE = split /,/, $parameters{role} // '';
     print eval { $json->encode($StandIns::ROUTES{ $words[0] }{code}->(\%parameters)) } // $@;
 }

@@ -20,10 +20,12 @@ import org.jpmxcfs.fuse.control.ControlServer;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.history.view.Coverage.Period;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,6 +145,33 @@ class TabPerlTest {
 
             assertEquals(node, run("pveproxy", words.split(" ", -1)).out());
         }
+    }
+
+    @Test
+    void shouldMergeThePeriodsOfTheOtherNodes() {
+        AtomicReference<List<Period>> elsewhere = new AtomicReference<>();
+        Handlers handlers = new Handlers();
+        handlers.answer(
+                TabRequests.ListChanges.class,
+                asked -> {
+                    elsewhere.set(asked.elsewhere());
+                    throw new RefusedException("no history", "");
+                });
+        try (ControlServer server = new ControlServer(socket(), handlers)) {
+            server.start(false);
+
+            patiently(
+                    "changes",
+                    "of_node4=10-20@1+30-40@2+51-60@3+70-" + Long.MAX_VALUE + "@0",
+                    "of_node5=12-15@4+18-30@5+35-50@6+80-90@7");
+        }
+
+        assertEquals(
+                List.of(
+                        new Period(10, 50, 6),
+                        new Period(51, 60, 3),
+                        new Period(70, Long.MAX_VALUE, 0)),
+                elsewhere.get());
     }
 
     @Test
