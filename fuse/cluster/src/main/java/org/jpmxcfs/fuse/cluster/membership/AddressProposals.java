@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.proxmox.AddressRange;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.conf.LinkTable;
 import org.jpmxcfs.transport.netty.NettyLinks;
@@ -79,13 +80,21 @@ public final class AddressProposals {
             withdrawn(self);
             return;
         }
+        Proposal proposal;
         try {
-            begin(new Proposal(UUID.randomUUID().toString(), self, wanted.in(conf)));
+            proposal = new Proposal(UUID.randomUUID().toString(), self, wanted.in(conf));
         } catch (IOException e) {
             throw new RefusedException(e.getMessage(), "");
         }
+        byte[] value = StatusJson.bytes(proposal);
+        if (value.length > StatusEntries.VALUE_BYTES_MAX) {
+            throw new RefusedException(
+                    "these are too many addresses to test at once",
+                    "run 'jpmxcfs cluster set-addresses' several times, with fewer links each time");
+        }
+        begin(proposal);
         asked = wanted;
-        links.get().publish(PROPOSAL_KEY, StatusJson.bytes(current));
+        links.get().publish(PROPOSAL_KEY, value);
     }
 
     /** What blocks this node's proposal so far, one line each. Offline members do not. */
@@ -140,7 +149,7 @@ public final class AddressProposals {
         LOG.info("testing the new cluster addresses proposed by {}", names.apply(proposal.from()));
         current = proposal;
         addresses.propose(proposal.addresses());
-        addresses.runLater(ANSWER_PAUSE, () -> answer(proposal));
+        addresses.runLater(ANSWER_PAUSE, () -> answer(proposal, Optional.empty()));
         addresses.runLater(LIFETIME, () -> end(proposal));
     }
 
@@ -160,11 +169,14 @@ public final class AddressProposals {
         }
     }
 
-    private synchronized void answer(Proposal proposal) {
+    /** Publishes the answer if it has changed. The links repeat it on each new connection. */
+    private synchronized void answer(Proposal proposal, Optional<Answer> published) {
         if (proposal.equals(current)) {
-            links.get()
-                    .publish(ANSWER_KEY, StatusJson.bytes(new Answer(proposal.id(), unreached())));
-            addresses.runLater(ANSWER_PAUSE, () -> answer(proposal));
+            Answer answer = new Answer(proposal.id(), unreached());
+            if (published.filter(answer::equals).isEmpty()) {
+                links.get().publish(ANSWER_KEY, StatusJson.bytes(answer));
+            }
+            addresses.runLater(ANSWER_PAUSE, () -> answer(proposal, Optional.of(answer)));
         }
     }
 
