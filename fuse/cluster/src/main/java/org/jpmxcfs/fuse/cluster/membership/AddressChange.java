@@ -27,6 +27,8 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  */
 public record AddressChange(
         Daemon daemon, Optional<SharedFiles> files, Duration within, Consumer<String> notices) {
+    private static final int NAMED_OBSTACLES_MAX = 20;
+
     /** The daemon of the member on which the change is made. */
     public interface Daemon {
         OrderStatus status() throws IOException;
@@ -103,10 +105,18 @@ public record AddressChange(
         if (!check.obstacles().isEmpty() && !isForced) {
             throw new UserException(
                     "%s; corosync.conf is unchanged: check the addresses and the firewall, or use --force for a member that can only make outgoing connections"
-                            .formatted(String.join("; ", check.obstacles())));
+                            .formatted(summary(check.obstacles())));
         }
         check.obstacles().forEach(notices);
         return check.status();
+    }
+
+    private static String summary(List<String> obstacles) {
+        int count = Math.min(obstacles.size(), NAMED_OBSTACLES_MAX);
+        String named = String.join("; ", obstacles.subList(0, count));
+        return count < obstacles.size()
+                ? named + "; and %d more".formatted(obstacles.size() - count)
+                : named;
     }
 
     private void awaitQuorum() throws IOException {
