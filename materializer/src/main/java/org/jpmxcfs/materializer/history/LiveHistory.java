@@ -27,8 +27,11 @@ public final class LiveHistory implements AutoCloseable {
     /** The changes of a part in memory: few enough to write it again for each new one. */
     private static final int PART_CHANGES_MAX = 8 << 10;
 
-    /** How many entries after the last wanted one can complete an atomic write. */
-    private static final int COMPLETION_ENTRIES_MAX = 256;
+    /**
+     * How many entries after the last wanted one can complete an atomic write: two seconds of 128
+     * nodes with HA.
+     */
+    private static final int COMPLETION_ENTRIES_MAX = 512;
 
     private final Timeline timeline;
     private final HistoryIndex index; // of the journal

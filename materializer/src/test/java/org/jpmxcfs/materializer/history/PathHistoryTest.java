@@ -71,6 +71,26 @@ class PathHistoryTest {
     }
 
     @Test
+    void shouldCombineAnAtomicWriteAcrossTwoSecondsOfALargeCluster() throws Exception {
+        // given the entries that 128 nodes with HA append between the write and its rename
+        story.directories("d").create("other", "x").create("d/f.tmp.7", "one");
+        long before = story.journal.lastIndex() + 1;
+        for (int i = 0; i < 410; i++) {
+            story.write("other", "x");
+        }
+        story.rename("d/f.tmp.7", "d/f");
+
+        try (Timeline past = story.past()) {
+            // when
+            List<PathChange> changes =
+                    past.history(ProgressListener.NONE).changesOf("d", before, 9);
+
+            // then
+            assertEquals(List.of("d"), changes.stream().map(PathChange::path).toList());
+        }
+    }
+
+    @Test
     void shouldIncludeAnEarlierFileOfTheSameName() throws Exception {
         // given
         story.create("f", "one").delete("f").create("g", "two").rename("g", "f");
