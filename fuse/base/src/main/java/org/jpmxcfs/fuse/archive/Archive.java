@@ -57,7 +57,8 @@ public final class Archive implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Archive.class);
 
     /**
-     * New entries that are worth loading a tree for: 40 minutes to 8 hours of a cluster with HA.
+     * New entries that are worth loading a tree for. With HA, that is 4 hours of 3 nodes, or 11
+     * minutes of 64.
      */
     private static final int DUE_ENTRIES = 64 << 10;
 

@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 final class HistoryDemand {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryDemand.class);
 
-    /** Entries of locks and HA status that the view may lag behind: hours of an idle cluster. */
+    /**
+     * Entries of locks and HA status that the view may lag behind. With HA, that is 6 hours of 3
+     * nodes, or 16 minutes of 64.
+     */
     static final long BACKLOG_MAX = 100_000;
 
     /** Longer than the pause between two looks. */
