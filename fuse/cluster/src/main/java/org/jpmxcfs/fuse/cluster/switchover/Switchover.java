@@ -35,15 +35,21 @@ public final class Switchover implements AutoCloseable {
      */
     private static final long ENTRIES_MAX = 10_000;
 
-    /** Entries without effect that a journal can take: about 300 MB before they are compressed. */
-    private static final long FILLERS_MAX = 5_000_000;
+    /**
+     * Entries without effect that a journal can take for each node of the cluster. A node with HA
+     * causes as many entries in a week. They take about 60 MB before they are compressed.
+     */
+    private static final long FILLERS_PER_NODE = 1_000_000;
+
+    /** What a journal can take in the smallest clusters. */
+    private static final long FILLERS_MIN = 5_000_000;
 
     /** Within that time, a journal does not grow by {@link #ENTRIES_MAX}. */
     private static final long FRESH_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private static final long FILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
     private static final String TOO_SHORT =
-            "this node's journal is more than 5 million entries behind another node's, too far for a switch to Raft: remove the node from the cluster, and let it join again after the engine switch";
+            "this node's journal is more than %d million entries behind another node's, too far for a switch to Raft: remove the node from the cluster, and let it join again after the engine switch";
 
     private final SwitchoverFiles files;
     private final ClusterAuthority authority;
@@ -117,12 +123,14 @@ public final class Switchover implements AutoCloseable {
     public Map<String, NodeReadiness> answers() throws IOException {
         Map<String, NodeReadiness> answers = await(ANSWER_NANOS_MAX, answer -> true);
         long last = lastIndex(answers);
+        long fillersMax = Math.max(FILLERS_MIN, FILLERS_PER_NODE * conf.nodes().size());
+        String tooShort = TOO_SHORT.formatted(fillersMax / 1_000_000);
         answers.replaceAll(
                 (node, answer) ->
                         request.engine() == Engine.NETTY
                                         && answer.isReady()
-                                        && last - answer.lastIndex() > FILLERS_MAX
-                                ? new NodeReadiness(answer.id(), TOO_SHORT, answer.lastIndex())
+                                        && last - answer.lastIndex() > fillersMax
+                                ? new NodeReadiness(answer.id(), tooShort, answer.lastIndex())
                                 : answer);
         return answers;
     }
@@ -187,7 +195,7 @@ public final class Switchover implements AutoCloseable {
                 await(FILL_NANOS_MAX, answer -> answer.lastIndex() >= index);
         if (next.size() < conf.nodes().size()) {
             throw new UserException(
-                    "not all nodes have prepared their journals for the engine switch in time: check their logs, then try again; nothing was changed");
+                    "not all nodes have prepared their journals for the engine switch in time: they continue to do so; check their logs, and try again later; nothing was changed");
         }
         return next;
     }
