@@ -26,6 +26,9 @@ public record NodeLoss(long blockedMillis, String fencingRisk) {
     private static final long TOKEN_MILLIS = 3_000;
     private static final long COEFFICIENT_MILLIS = 650;
 
+    /** What {@code pvecm create} sets. */
+    private static final long PROXMOX_COEFFICIENT_MILLIS = 125;
+
     public static NodeLoss of(byte[] conf) throws CorosyncException {
         Section file = Section.read(conf);
         int nodes =
@@ -36,19 +39,29 @@ public record NodeLoss(long blockedMillis, String fencingRisk) {
         long token = Section.last(totem, "token").number();
         Setting coefficient = Section.last(totem, "token_coefficient");
         long perNode = coefficient.isNumber() ? coefficient.number() : COEFFICIENT_MILLIS;
-        long timeout = (token == 0 ? TOKEN_MILLIS : token) + Math.max(0, nodes - 2) * perNode;
         long consensus = Section.last(totem, "consensus").number();
-        long blocked = timeout + (consensus == 0 ? timeout * 12 / 10 : consensus);
-        return new NodeLoss(blocked, blocked < RISK_MILLIS ? "" : risk(blocked));
+        long blocked = pauseMillis(nodes, token, perNode, consensus);
+        return new NodeLoss(blocked, blocked < RISK_MILLIS ? "" : risk(blocked, nodes));
     }
 
-    private static String risk(long blockedMillis) {
+    /** A token or consensus of 0 stands for Corosync's default. */
+    private static long pauseMillis(int nodes, long token, long perNode, long consensus) {
+        long timeout = (token == 0 ? TOKEN_MILLIS : token) + Math.max(0, nodes - 2) * perNode;
+        return timeout + (consensus == 0 ? timeout * 12 / 10 : consensus);
+    }
+
+    private static String risk(long blockedMillis, int nodes) {
+        long advised = PROXMOX_COEFFICIENT_MILLIS;
+        while (pauseMillis(nodes, 0, advised, 0) >= RISK_MILLIS) {
+            advised /= 2; // leaves room for further nodes
+        }
         return String.format(
                 Locale.ROOT,
                 "the loss of a node blocks all changes for %.1f s, and after %d s HA reboots all nodes:"
-                        + " set 'token_coefficient: 125' in section 'totem' of corosync.conf, remove"
+                        + " set 'token_coefficient: %d' in section 'totem' of corosync.conf, remove"
                         + " 'token' and 'consensus' there, and raise config_version",
                 blockedMillis / 1e3,
-                WATCHDOG_MILLIS / 1_000);
+                WATCHDOG_MILLIS / 1_000,
+                advised);
     }
 }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.corosync.conf;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,16 +30,30 @@ class NodeLossTest {
     })
     void shouldSayHowLongChangesAreBlocked(
             int nodes, String settings, long blockedMillis, boolean isRisk) throws Exception {
+        NodeLoss loss = lossOf(nodes, settings);
+
+        assertEquals(blockedMillis, loss.blockedMillis());
+        assertEquals(isRisk, !loss.fencingRisk().isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"26, 125", "123, 125", "124, 62", "128, 62"})
+    void shouldAdviseACoefficientThatEndsTheRisk(int nodes, int coefficient) throws Exception {
+        String setting = "token_coefficient: " + coefficient;
+
+        String risk = lossOf(nodes, "").fencingRisk();
+
+        assertTrue(risk.contains("set '" + setting + "'"), risk);
+        assertEquals("", lossOf(nodes, setting).fencingRisk());
+    }
+
+    private static NodeLoss lossOf(int nodes, String settings) throws CorosyncException {
         String conf =
                 "totem {\n  version: 2\n"
                         + settings.replace(';', '\n')
                         + "\n}\nnodelist {\n"
                         + "node {\n}\n".repeat(nodes)
                         + "}\n";
-
-        NodeLoss loss = NodeLoss.of(conf.getBytes(StandardCharsets.UTF_8));
-
-        assertEquals(blockedMillis, loss.blockedMillis());
-        assertEquals(isRisk, !loss.fencingRisk().isEmpty());
+        return NodeLoss.of(conf.getBytes(StandardCharsets.UTF_8));
     }
 }
