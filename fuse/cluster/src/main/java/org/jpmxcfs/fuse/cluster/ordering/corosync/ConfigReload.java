@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -30,6 +31,9 @@ final class ConfigReload extends ConfigFollower {
     private static final long COPIED_MILLIS = 1_000;
     private static final long FIRST_PAUSE_MILLIS = 2_000; // each further one is twice as long
     private static final long ALL_PAUSES_MILLIS = FIRST_PAUSE_MILLIS * ((1 << RELOADS_MAX) - 1);
+
+    /** A QDevice or a synchronisation can prolong the pause after the loss of a node. */
+    private static final long LOSS_MARGIN_MILLIS = 60_000;
 
     /** Makes Corosync of all members read their copies; may take a second. */
     @FunctionalInterface
@@ -72,6 +76,12 @@ final class ConfigReload extends ConfigFollower {
     /** What the loss of a node means with the newest valid file; empty before there is one. */
     Optional<NodeLoss> nodeLoss() {
         return Optional.ofNullable(nodeLoss);
+    }
+
+    /** The longest time for which a working Corosync delivers nothing, with that file. */
+    long pauseNanosMax() {
+        long lossMillis = nodeLoss().map(NodeLoss::blockedMillis).orElse(0L);
+        return TimeUnit.MILLISECONDS.toNanos(lossMillis + LOSS_MARGIN_MILLIS);
     }
 
     /**

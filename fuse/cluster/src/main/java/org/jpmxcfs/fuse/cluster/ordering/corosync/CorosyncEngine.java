@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
@@ -78,7 +79,8 @@ final class CorosyncEngine implements Sequencer {
             String nodeName,
             Journal journal,
             GroupState tree,
-            Durability durability) {
+            Durability durability,
+            LongSupplier pauseNanosMax) {
         this.corosync = corosync;
         this.tree = tree;
         this.status = new StatusGroupDriver(nodeName, wakeUps::release);
@@ -88,7 +90,8 @@ final class CorosyncEngine implements Sequencer {
                         new FollowedTree(journal, tree),
                         digests,
                         wakeUps::release,
-                        groupStatus);
+                        groupStatus,
+                        pauseNanosMax);
         this.journal = journal;
         this.durability = durability;
     }

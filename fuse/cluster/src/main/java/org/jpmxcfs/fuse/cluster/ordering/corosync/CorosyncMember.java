@@ -117,7 +117,13 @@ public final class CorosyncMember extends ClusterOrdering {
                         this::isOwnEnginePossible);
         this.corosync = libraries();
         this.engine =
-                new CorosyncEngine(corosync, Names.ofText(nodeName), journal, state, durability);
+                new CorosyncEngine(
+                        corosync,
+                        Names.ofText(nodeName),
+                        journal,
+                        state,
+                        durability,
+                        this::pauseNanosMax);
         this.authors =
                 new AuthorExchange(ledger, late -> engine.files.name(late, Names.ofText(nodeName)));
         // The lines of this node enter its journal when they are logged, with their authors.
@@ -145,6 +151,10 @@ public final class CorosyncMember extends ClusterOrdering {
                         engine::configVersions,
                         corosync::reloadConfiguration,
                         (task, millis) -> watch.schedule(task, millis, TimeUnit.MILLISECONDS));
+    }
+
+    private long pauseNanosMax() {
+        return configuration.pauseNanosMax();
     }
 
     private boolean isOwnEnginePossible() {

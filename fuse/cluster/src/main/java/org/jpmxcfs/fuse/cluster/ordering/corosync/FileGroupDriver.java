@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.ordering.corosync.FollowedTree.Applied;
@@ -47,8 +48,6 @@ import org.slf4j.LoggerFactory;
 class FileGroupDriver extends GroupDriver<FileGroup> {
     private static final Logger LOG = LoggerFactory.getLogger(FileGroupDriver.class);
 
-    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
-
     /** Each attempt to join stops the changes of all members for a moment. */
     private static final long FULL_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -59,6 +58,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
     private final FollowedTree followed;
     private final Executor digests;
     private final FileGroupStatus groupStatus;
+    private final LongSupplier pauseNanosMax;
     private final AtomicLong lastToken = new AtomicLong();
     volatile boolean isLargeEnough = true; // the group, to accept changes
     volatile boolean isFull; // the disk, so that this node cannot take part
@@ -67,17 +67,24 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
     private boolean isLeaving; // so the remaining changes of a step are skipped; guarded by this
     private final Map<Long, Caller> callers = new ConcurrentHashMap<>(); // by their tokens
 
+    /**
+     * A driver without a connection.
+     *
+     * @param pauseNanosMax the longest time for which a working Corosync delivers nothing
+     */
     FileGroupDriver(
             GroupState tree,
             FollowedTree followed,
             Executor digests,
             Runnable wake,
-            FileGroupStatus groupStatus) {
+            FileGroupStatus groupStatus,
+            LongSupplier pauseNanosMax) {
         super(new FileGroup(FileGroup.IN_FLIGHT_MAX), FileGroup.NAME, wake);
         this.tree = tree;
         this.followed = followed;
         this.digests = digests;
         this.groupStatus = groupStatus;
+        this.pauseNanosMax = pauseNanosMax;
     }
 
     Outcome submit(List<FileChange> changes, Author by) {
@@ -104,7 +111,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
 
     private Outcome await(CompletableFuture<Outcome> outcome)
             throws InterruptedException, ExecutionException, TimeoutException {
-        long deadline = System.nanoTime() + WAIT_NANOS_MAX;
+        long deadline = System.nanoTime() + pauseNanosMax.getAsLong();
         link.dispatchUntil(() -> outcome.isDone() || System.nanoTime() - deadline >= 0);
         return outcome.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
@@ -334,7 +341,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
 
         @Override
         public void separated(List<GroupMember> members) {
-            followed.separated(GroupMember.nodeIds(members));
+            followed.separated(GroupMember.nodeIds(members), pauseNanosMax.getAsLong());
         }
 
         @Override

@@ -184,9 +184,10 @@ final class FollowedTree {
         history.begin(root(), System.nanoTime());
     }
 
-    void separated(Collection<Integer> nodes) {
+    void separated(Collection<Integer> nodes, long cutNanosMax) {
         history.add(root(), System.nanoTime());
-        common.separated(nodes, history.sureVersion(System.nanoTime()), root().version());
+        common.separated(
+                nodes, history.sureVersion(System.nanoTime(), cutNanosMax), root().version());
     }
 
     /**

@@ -14,9 +14,6 @@ final class RootHistory {
     /** A change that arrived this long before another one has reached all members. */
     private static final long SURE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Corosync has noticed a cut by then. */
-    private static final long CUT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
-
     private final long[] versions = new long[STATES_MAX];
     private final long[] changes = new long[STATES_MAX]; // time and writer
     private long sureVersion;
@@ -42,9 +39,13 @@ final class RootHistory {
         changes[place] = change((int) root.mtime(), root.writer());
     }
 
-    /** The last version that had certainly reached all members when some were cut off. */
-    long sureVersion(long nowNanos) {
-        return nowNanos - changedNanos > CUT_NANOS_MAX ? Long.MAX_VALUE : sureVersion;
+    /**
+     * The last version that had certainly reached all members when some were cut off.
+     *
+     * @param cutNanosMax Corosync has noticed a cut by then
+     */
+    long sureVersion(long nowNanos, long cutNanosMax) {
+        return nowNanos - changedNanos > cutNanosMax ? Long.MAX_VALUE : sureVersion;
     }
 
     /** A message has arrived, so all members have the messages of a while before. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
@@ -69,6 +70,19 @@ class ConfigReloadTest {
         assertEquals(List.of(1_000L), reloadTimes);
         assertEquals(Map.of("a", 2L, "b", 2L), running);
         assertEquals("", reload.trouble());
+    }
+
+    @Test
+    void shouldAllowForThePauseAfterTheLossOfANode() {
+        // given
+        ConfigReload reload = begin(OWN_ID);
+        assertEquals(66_600, TimeUnit.NANOSECONDS.toMillis(reload.pauseNanosMax()));
+
+        // when
+        node.write("corosync.conf", conf(2) + "nodelist {\n" + "node {\n}\n".repeat(128) + "}\n");
+
+        // then
+        assertEquals(246_780, TimeUnit.NANOSECONDS.toMillis(reload.pauseNanosMax()));
     }
 
     @Test

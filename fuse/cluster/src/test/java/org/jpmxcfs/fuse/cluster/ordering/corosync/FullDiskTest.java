@@ -50,7 +50,7 @@ class FullDiskTest {
                         () -> false);
         newer.apply(1, 500, FileChange.create("g"));
         FollowedTree followed = new FollowedTree(newJournal(), tree);
-        driver = new FileGroupDriver(tree, followed, Runnable::run, () -> {}, status);
+        driver = new FileGroupDriver(tree, followed, Runnable::run, () -> {}, status, () -> 0);
         driver.process(g -> g.setQuorate(true));
         join(SELF);
         assertTrue(driver.isReady());

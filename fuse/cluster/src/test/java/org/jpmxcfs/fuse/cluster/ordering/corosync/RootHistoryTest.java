@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RootHistoryTest {
     private static final long MILLIS = 1_000_000;
+    private static final long CUT_NANOS_MAX = 180_000 * MILLIS;
 
     private final RootHistory history = new RootHistory();
 
@@ -21,10 +22,11 @@ class RootHistoryTest {
             history.messageReceived(root(10 + i, 1), i * 20 * MILLIS);
         }
 
-        long sure = history.sureVersion(49 * 20 * MILLIS);
+        long sure = history.sureVersion(49 * 20 * MILLIS, CUT_NANOS_MAX);
 
         assertTrue(sure >= 35 && sure <= 50, () -> "sure up to " + sure);
-        assertEquals(Long.MAX_VALUE, history.sureVersion(3600_000 * MILLIS));
+        assertEquals(sure, history.sureVersion(CUT_NANOS_MAX, CUT_NANOS_MAX));
+        assertEquals(Long.MAX_VALUE, history.sureVersion(3600_000 * MILLIS, CUT_NANOS_MAX));
     }
 
     @Test

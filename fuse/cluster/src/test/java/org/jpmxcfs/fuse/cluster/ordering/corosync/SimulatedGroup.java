@@ -118,7 +118,7 @@ final class SimulatedGroup implements AutoCloseable {
                             () -> false);
             FollowedTree followed = new FollowedTree(stored.journal, tree);
             driver =
-                    new FileGroupDriver(tree, followed, Runnable::run, () -> {}, status) {
+                    new FileGroupDriver(tree, followed, Runnable::run, () -> {}, status, () -> 0) {
                         @Override
                         GroupLink newLink(String groupName) {
                             return new Link(this, groupName);
