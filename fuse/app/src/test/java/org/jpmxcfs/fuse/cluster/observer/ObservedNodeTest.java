@@ -135,6 +135,12 @@ class ObservedNodeTest {
         assertEquals(0, extraWaitSeconds("copy", new Mutation.Delete(copy)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 50", "3, 50", "32, 512", "64, 1000", "128, 1000"})
+    void shouldAwaitAnAuthorBehindMoreChangesInALargerCluster(int nodeCount, int changeCount) {
+        assertEquals(changeCount, ObservedTree.hurryFrom(nodeCount));
+    }
+
     private long extraWaitSeconds(String path, Mutation mutation) {
         ChangeAuthors.Change change =
                 new ChangeAuthors.Change(WRITER, 0, path, mutation, new Arrival(0, 0));

@@ -47,7 +47,11 @@ final class ObservedTree implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ObservedTree.class);
     private static final long COMPARISON_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final int AHEAD_MAX = 2_000; // each takes some pages of memory
-    private static final int HURRY_FROM = 50; // changes that wait
+    private static final int HURRY_FROM = 50; // changes that wait, in the smallest clusters
+
+    /** What HA writes on a node during the longest wait for an author, which is 10 s. */
+    private static final int HURRY_PER_NODE = 16;
+
     private static final long TERM = 0;
     private static final long NEVER_RETRIED = 0;
 
@@ -279,7 +283,8 @@ final class ObservedTree implements AutoCloseable {
         boolean isNow = now / 1000 == root.mtime() || mutation instanceof Mutation.SetMtime;
         String path = Objects.toString(tree().pathOf(changedBy(mutation)), "");
         Change change = new Change(root.writer(), root.mtime(), path, mutation, pending.arrival);
-        while (ahead.size() < HURRY_FROM && authors.isAwaited(change)) {
+        int hurryFrom = hurryFrom(ledger.nodes().count());
+        while (ahead.size() < hurryFrom && authors.isAwaited(change)) {
             readAhead();
         }
         long time = isNow ? now : root.mtime() * 1000;
@@ -292,6 +297,11 @@ final class ObservedTree implements AutoCloseable {
             authors.writers().watchDirectories();
         }
         return changed == null || isEqual(changed, tree().get(changed.inode()));
+    }
+
+    /** How many waiting changes end the wait for an author. The queue keeps room for a burst. */
+    static int hurryFrom(int nodeCount) {
+        return Math.min(Math.max(HURRY_FROM, HURRY_PER_NODE * nodeCount), AHEAD_MAX / 2);
     }
 
     /** The file or directory that a mutation changes; null if it does not change any. */

@@ -44,6 +44,11 @@ public final class ClusterNodes {
         return nameOf(node).equals(ownName);
     }
 
+    /** How many nodes the file names now. */
+    public int count() {
+        return names().names().size();
+    }
+
     /** The names of all other present nodes, by id. */
     Map<Integer, String> others() {
         Map<Integer, String> others = new TreeMap<>(names().names());
