@@ -6,10 +6,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,6 +61,7 @@ public final class AuthorExchange implements AutoCloseable {
             new BackgroundTask("author-reports", RETRY_NANOS, this::run, AuthorExchange::report);
     private final AtomicBoolean isRoundDue = new AtomicBoolean(true);
     private final AtomicBoolean isRefreshDue = new AtomicBoolean(true);
+    private final Set<Integer> changedNodes = ConcurrentHashMap.newKeySet(); // with unread reports
     private final AtomicLong roundCount = new AtomicLong();
     private final Map<Integer, byte[]> received = new HashMap<>(); // by the thread
     private final Queue<LateAuthor> unstored = new ArrayDeque<>(); // by the thread
@@ -97,6 +101,12 @@ public final class AuthorExchange implements AutoCloseable {
         wake();
     }
 
+    /** Reads the report of one node in the next round, because it has changed. */
+    public void refresh(int node) {
+        changedNodes.add(node);
+        wake();
+    }
+
     private void wake() {
         if (!isRoundDue.getAndSet(true)) {
             task.wake();
@@ -131,8 +141,11 @@ public final class AuthorExchange implements AutoCloseable {
             if (isRefresh) {
                 names.add(nodes.ownName());
             } else {
-                others.keySet().retainAll(ledger.awaitedNodes());
+                Set<Integer> due = new HashSet<>(changedNodes);
+                due.addAll(ledger.awaitedNodes());
+                others.keySet().retainAll(due);
             }
+            changedNodes.removeAll(others.keySet()); // before the read, so that no change is missed
             names.addAll(others.values());
             Map<String, byte[]> values = names.isEmpty() ? Map.of() : store.read(names);
             others.forEach((id, name) -> receive(id, name, values.getOrDefault(name, NO_REPORT)));

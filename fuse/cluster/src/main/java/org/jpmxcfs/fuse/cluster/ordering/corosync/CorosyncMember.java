@@ -176,6 +176,7 @@ public final class CorosyncMember extends ClusterOrdering {
         configuration.follow();
         materializer.tree().listeners().add(configuration);
         engine.status.onReport(authors::refresh);
+        engine.status.onNamesChange(authors::refresh);
         engine.start(statusEntries);
         authors.start(new ReportStore.OfDaemon(statusEntries));
         watch.execute(ownEngine::look);

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cluster.ordering.corosync;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorReport;
 import org.jpmxcfs.log.model.Mutation;
@@ -30,7 +31,8 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
     private ConfiguredCluster cluster = ConfiguredCluster.UNKNOWN;
     private List<WireLogLine> converted; // to lines, which readers ask for often
     private List<LogLine> lines;
-    private volatile Runnable reportListener = () -> {};
+    private volatile IntConsumer reportListener = node -> {};
+    private volatile Runnable namesListener = () -> {};
     volatile Set<Integer> online = Set.of(); // nodes whose daemons are in the group
 
     StatusGroupDriver(String nodeName, Runnable wake) {
@@ -44,9 +46,14 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
         statusEntries.publishTo((key, value) -> process(group -> group.setValue(key, value)));
     }
 
-    /** Sets what runs when the reports of authors may have changed. It must not wait. */
-    void onReport(Runnable listener) {
+    /** Sets what runs when the node with an id has sent a report of authors. It must not wait. */
+    void onReport(IntConsumer listener) {
         reportListener = listener;
+    }
+
+    /** Sets what runs when status values may have moved to other names. It must not wait. */
+    void onNamesChange(Runnable listener) {
+        namesListener = listener;
     }
 
     synchronized int clockAheadSeconds(int node) {
@@ -85,7 +92,7 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
     synchronized void configured(ConfiguredCluster now) {
         cluster = now;
         received.namesChanged();
-        reportListener.run();
+        namesListener.run();
     }
 
     @Override
@@ -113,7 +120,7 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
         public void valueReceived(GroupMember from, String key, byte[] value) {
             received.receive(from.nodeId(), key, value);
             if (key.equals(AuthorReport.KEY)) {
-                reportListener.run();
+                reportListener.accept(from.nodeId());
             }
         }
 

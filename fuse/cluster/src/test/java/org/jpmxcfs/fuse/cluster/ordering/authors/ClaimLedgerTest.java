@@ -285,6 +285,25 @@ class ClaimLedgerTest {
     }
 
     @Test
+    void shouldReadOnlyTheReportThatHasChanged() throws Exception {
+        StatusEntries entries = new StatusEntries("node3", () -> 0);
+        try (AuthorExchange exchange = new AuthorExchange(three.ledger, late -> {})) {
+            // given that the first round has read all reports
+            exchange.start(new ReportStore.OfDaemon(entries));
+            awaitClaims(entries, 0);
+            entries.receive("node1", AuthorReport.KEY, one.report().encode());
+            entries.receive("node2", AuthorReport.KEY, two.report().encode());
+
+            // when
+            exchange.refresh(2);
+
+            // then
+            Until.holds("read", () -> three.ledger.stateOf(2) == State.REPORTING);
+            assertEquals(State.NONE, three.ledger.stateOf(1));
+        }
+    }
+
+    @Test
     void shouldStoreAnAuthorAfterTheJournalHasRefusedIt() throws Exception {
         one.save(ALICE, "user.cfg", "a");
         StatusEntries entries = new StatusEntries("node3", () -> 0);
