@@ -21,7 +21,10 @@ public final class CpgGroup implements AutoCloseable {
     private static final int CALLER_MILLIS_MAX = 20; // without an event
     private static final int NAME_BYTES_MAX = 128;
     private static final int ADDRESS_BYTES = 12;
-    private static final int MEMBERS_MAX = 128; // CPG_MEMBERS_MAX
+
+    /** PROCESSOR_COUNT_MAX: cpg_membership_get takes no size, and can write so many addresses. */
+    private static final int MEMBERS_MAX = 384;
+
     private static final int REASON_AT = 8;
     private static final int FLAGS_AT = 4 * Long.BYTES;
     private static final int BUFFER_BYTES = 192 << 10;
