@@ -6,7 +6,7 @@ import { hourBar } from './hour.js';
 const DAY_SECONDS = 86_400;
 const EXPIRES_SOON_DAYS = 30;
 const LAG_MAX = 100;
-const LAG_PER_MEMBER_MAX = 3; // with HA, a node appends about 2 entries between two reports of the lag
+const LAG_PER_MEMBER_MAX = 8; // with HA, a node appends up to 7 entries between two reports of the lag
 
 /** How many entries a member may be behind and still count as well. */
 function isBehind(member, memberCount) {
