@@ -18,7 +18,6 @@ import org.jpmxcfs.bench.mount.PacedCalls.Call;
  * new daemons.
  */
 public final class FollowerComparison {
-    private static final int WARM_UP_CALLS = 1_500;
     private static final int CALLS = 500;
 
     /** For Java's compilers, and for the first run of the history process. */
@@ -43,9 +42,9 @@ public final class FollowerComparison {
                 for (int index : order) {
                     clusters.get(index).start(scratch.directory().resolve("build" + index));
                 }
-                PacedCalls.medians(followers(clusters), WARM_UP_CALLS, Duration.ZERO);
+                PacedCalls.warmUp(followers(clusters));
                 TimeUnit.MILLISECONDS.sleep(REST.toMillis());
-                return PacedCalls.medians(followers(clusters), CALLS, PacedCalls.PAUSE);
+                return PacedCalls.medians(followers(clusters), CALLS);
             } finally {
                 for (LoopbackCluster cluster : clusters) {
                     cluster.close();

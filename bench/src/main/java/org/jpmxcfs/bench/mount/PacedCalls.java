@@ -25,9 +25,10 @@ import picocli.CommandLine.Option;
  * that the one before it has set off.
  */
 public final class PacedCalls {
-    static final Duration PAUSE = Duration.ofMillis(3);
+    private static final Duration PAUSE = Duration.ofMillis(3);
     private static final int LATER_CALLS = 6; // times the first; a 99th percentile needs 3,000
     private static final int CLIENT_WARM_UP = 40; // times the first calls
+    private static final int DAEMON_WARM_UP_CALLS = 1_500;
     private static final byte[] CONTENT = new byte[512];
 
     /** What a client of Proxmox does most often. */
@@ -82,14 +83,31 @@ public final class PacedCalls {
         try (Scratch memory = Scratch.inMemory()) {
             measure(List.of(memory.directory()), CLIENT_WARM_UP * count, Duration.ZERO);
         }
+        settle();
+        measureBlock(mounts, 1, count);
+        measureBlock(mounts, count + 1, LATER_CALLS * count);
+    }
+
+    /** Makes calls without pauses, so that Java compiles the daemons' code. */
+    public static void warmUp(List<Path> mounts) throws IOException {
+        measure(mounts, DAEMON_WARM_UP_CALLS, Duration.ZERO);
+    }
+
+    /** Prints one row for each kind of call, on daemons that have had their {@link #warmUp}. */
+    public void runWarm(List<Path> mounts) throws IOException, InterruptedException {
+        if (count > 0) {
+            settle();
+            measureBlock(mounts, 1, count);
+        }
+    }
+
+    private void settle() throws InterruptedException {
         System.err.printf("paced calls begin in %d s%n", settleSeconds);
         TimeUnit.SECONDS.sleep(settleSeconds);
         System.out.printf("%-42s %21s %21s %15s%n", "", "jpmxcfs", "pmxcfs", "to pmxcfs");
         System.out.printf(
                 "%-42s %10s %10s %10s %10s %7s %7s%n",
                 "3 ms between calls, µs", "p50", "p99", "p50", "p99", "p50", "p99");
-        measureBlock(mounts, 1, count);
-        measureBlock(mounts, count + 1, LATER_CALLS * count);
     }
 
     private static void measureBlock(List<Path> mounts, int first, int times) throws IOException {
@@ -98,9 +116,8 @@ public final class PacedCalls {
     }
 
     /** For each mount, the median of each kind of call in microseconds. */
-    static List<Map<Call, Double>> medians(List<Path> mounts, int times, Duration pause)
-            throws IOException {
-        Map<Call, long[][]> nanos = measure(mounts, times, pause);
+    static List<Map<Call, Double>> medians(List<Path> mounts, int times) throws IOException {
+        Map<Call, long[][]> nanos = measure(mounts, times, PAUSE);
         List<Map<Call, Double>> medians = new ArrayList<>();
         for (int mount = 0; mount < mounts.size(); mount++) {
             Map<Call, Double> ofMount = new EnumMap<>(Call.class);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  bench/run cluster --kills=20",
-            "  bench/run cluster --nodes=7 --delay=1000 --rounds=0"
+            "  bench/run cluster --nodes=7 --delay=0,250,1000"
         })
 public final class ClusterBenchmark implements Callable<Integer> {
     private static final int FEW = 20;
@@ -60,8 +61,11 @@ public final class ClusterBenchmark implements Callable<Integer> {
     @Option(
             names = "--delay",
             paramLabel = "MICROSECONDS",
-            description = "Time that a packet takes from one node to another (default: none).")
-    private int delayMicros;
+            split = ",",
+            description =
+                    "Measure only paced calls, after a warm-up, with each of these times that a"
+                            + " packet takes from one node to another.")
+    private List<Integer> delaysMicros = List.of();
 
     @Option(
             names = "--count",
@@ -116,7 +120,9 @@ public final class ClusterBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (nodeCount < 3 || nodeCount > Limits.MEMBERS_MAX || delayMicros < 0) {
+        if (nodeCount < 3
+                || nodeCount > Limits.MEMBERS_MAX
+                || delaysMicros.stream().anyMatch(micros -> micros < 0)) {
             throw new ParameterException(
                     spec.commandLine(), "give 3 to 64 nodes, and no negative delay");
         }
@@ -128,20 +134,43 @@ public final class ClusterBenchmark implements Callable<Integer> {
                 MixedCluster beside = MixedCluster.ofPeers(nodeCount)) {
             cluster = started;
             peers = beside;
-            List<DelayedSwitch> switches = new ArrayList<>();
-            try {
-                if (delayMicros > 0) {
-                    delayPackets(switches);
-                }
+            if (delaysMicros.isEmpty()) {
                 measureAll();
-            } finally {
-                switches.forEach(DelayedSwitch::close);
+            } else {
+                measureWithDelays();
             }
         }
         return 0;
     }
 
-    private void delayPackets(List<DelayedSwitch> switches) throws IOException {
+    private void measureWithDelays() throws IOException, InterruptedException {
+        System.err.println("cluster benchmark: warm-up");
+        Member follower = cluster.others(cluster.awaitLeader()).get(0);
+        List<Path> mounts = pacedMounts(follower);
+        PacedCalls.warmUp(mounts);
+        List<DelayedSwitch> switches = new ArrayList<>();
+        try {
+            for (int micros : new TreeSet<>(delaysMicros)) {
+                System.out.printf("on a follower, with %d µs each way:%n", micros);
+                if (micros > 0) {
+                    delayPackets(micros, switches);
+                }
+                paced.runWarm(mounts);
+                if (cluster.awaitLeader() == follower) {
+                    throw new IOException("the measured follower has become the leader; run again");
+                }
+            }
+        } finally {
+            switches.forEach(DelayedSwitch::close);
+        }
+    }
+
+    private List<Path> pacedMounts(Member follower) {
+        Path own = Path.of("/proc/self/root" + follower.path(""));
+        return peers == null ? List.of(own) : List.of(own, peers.path(""));
+    }
+
+    private void delayPackets(int delayMicros, List<DelayedSwitch> switches) throws IOException {
         switches.add(
                 new DelayedSwitch(
                         cluster.members().stream().map(Member::host).toList(), delayMicros));
@@ -161,8 +190,7 @@ public final class ClusterBenchmark implements Callable<Integer> {
         Member leader = cluster.awaitLeader();
         Member follower = cluster.others(leader).get(0);
         System.out.println("on a follower:");
-        Path own = Path.of("/proc/self/root" + follower.path(""));
-        paced.run(peers == null ? List.of(own) : List.of(own, peers.path("")));
+        paced.run(pacedMounts(follower));
         if (rounds == 0) {
             return;
         }

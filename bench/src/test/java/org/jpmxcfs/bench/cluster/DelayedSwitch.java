@@ -35,18 +35,18 @@ final class DelayedSwitch implements AutoCloseable {
                                 "--fifo",
                                 "50"));
         command.addAll(List.of(PROGRAM.toString(), Integer.toString(oneWayMicros)));
-        hosts.forEach(host -> command.add(tapOf(host)));
+        hosts.forEach(host -> command.add(tapOf(host, oneWayMicros)));
         process =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         if (process.inputReader().readLine() == null) {
             throw new IOException(
                     "the delaying switch has not started: it needs /dev/net/tun and real-time priority");
         }
-        hosts.forEach(host -> host.plugInto(tapOf(host)));
+        hosts.forEach(host -> host.plugInto(tapOf(host, oneWayMicros)));
     }
 
-    private static String tapOf(Lan.Host host) {
-        return "tap" + host.number();
+    private static String tapOf(Lan.Host host, int oneWayMicros) {
+        return "t" + oneWayMicros + "-" + host.number();
     }
 
     /** The median time of a datagram from the first host to the second and back. */

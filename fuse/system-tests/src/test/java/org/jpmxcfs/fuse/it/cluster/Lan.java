@@ -54,7 +54,7 @@ public final class Lan implements AutoCloseable {
 
         /** Connects the cable to one interface in the switch's namespace, and to nothing else. */
         public void plugInto(String device) {
-            String coupler = "c" + number;
+            String coupler = "c" + device;
             ip("-n", bridge, "link", "add", coupler, "up", "type", "bridge", "forward_delay", "0");
             ip("-n", bridge, "link", "set", device, "master", coupler, "up");
             ip("-n", bridge, "link", "set", "p" + number, "master", coupler, "up");
