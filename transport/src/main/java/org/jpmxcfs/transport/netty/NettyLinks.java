@@ -472,13 +472,18 @@ public final class NettyLinks implements Links, AutoCloseable {
             taken = new LinkedHashMap<>(unpublished);
             unpublished.clear();
         }
-        taken.forEach(this::store);
-        taken.keySet().retainAll(values.keySet());
-        byId.values().forEach(peerLink -> peerLink.sendValues(taken.keySet()));
+        List<String> stored = new ArrayList<>();
+        for (Map.Entry<String, byte[]> value : taken.entrySet()) {
+            if (store(value.getKey(), value.getValue())) {
+                stored.add(value.getKey());
+            }
+        }
+        byId.values().forEach(peerLink -> peerLink.sendValues(stored));
         valuesDueNanos = System.nanoTime() + VALUES_PAUSE_NANOS * byId.size();
     }
 
-    private void store(String key, byte[] value) {
+    /** Returns false if there is no room for a further key. */
+    private boolean store(String key, byte[] value) {
         if (values.size() >= KEYS_MAX && !values.containsKey(key)) {
             // A disconnected member that has a deleted value keeps it until this node restarts.
             values.values().removeIf(old -> old.length == 0);
@@ -486,10 +491,11 @@ public final class NettyLinks implements Links, AutoCloseable {
                 String text =
                         "status entry %s is not sent to other nodes: this node has reached the limit of %d status entries";
                 log.warn("values", text.formatted(key, KEYS_MAX));
-                return;
+                return false;
             }
         }
         values.put(key, value);
+        return true;
     }
 
     /** Each linked member by node id. Any thread. */
