@@ -96,7 +96,7 @@ final class Membership {
         return byId.get(id);
     }
 
-    static Member find(List<Member> members, int id) {
+    private static Member find(List<Member> members, int id) {
         for (Member member : members) {
             if (member.id() == id) {
                 return member;

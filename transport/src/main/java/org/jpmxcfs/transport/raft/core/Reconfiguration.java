@@ -112,7 +112,7 @@ final class Reconfiguration {
                 }
             }
         }
-        Member self = Membership.find(members, termState.self());
+        Member self = log.membership().find(termState.self());
         boolean isLeaving = self == null || wantedForm(self) == null;
         if (isLeaving && keepsQuorum(replaced(members, self, null), nowNanos)) {
             leader.beginTransfer(nowNanos); // its successor removes a leader (4.2.2)
