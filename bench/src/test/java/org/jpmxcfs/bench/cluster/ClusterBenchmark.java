@@ -171,19 +171,17 @@ public final class ClusterBenchmark implements Callable<Integer> {
     }
 
     private void delayPackets(int delayMicros, List<DelayedSwitch> switches) throws IOException {
-        switches.add(
+        DelayedSwitch own =
                 new DelayedSwitch(
-                        cluster.members().stream().map(Member::host).toList(), delayMicros));
+                        cluster.members().stream().map(Member::host).toList(), delayMicros);
+        switches.add(own);
         if (peers != null) {
             switches.add(
                     new DelayedSwitch(
                             peers.lan().daemons().stream().map(CorosyncDaemon::host).toList(),
                             delayMicros));
         }
-        System.out.printf(
-                Locale.ROOT,
-                "a bare round trip takes %.0f µs%n",
-                switches.get(0).roundTripMicros());
+        System.out.printf(Locale.ROOT, "a bare round trip takes %.0f µs%n", own.roundTripMicros());
     }
 
     private void measureAll() throws Exception {
