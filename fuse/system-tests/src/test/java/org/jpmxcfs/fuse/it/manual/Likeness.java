@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.it.manual;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,11 +16,15 @@ enum Likeness {
      * and numbers of changes, and the leader of a demo.
      */
     ONE_MACHINE(""),
-    /** Ignores all numbers too: elections and retries decide which entry gets which index. */
-    CLUSTER("|\\d+(,\\d{3})*");
+    /**
+     * Ignores the leader and all numbers too: a busy machine causes elections and retries, which
+     * decide which entry gets which index.
+     */
+    CLUSTER("|leader node\\d role (leader|follower)|(leader|follower)(?= yes)|\\d+(,\\d{3})*");
 
     private static final String VOLATILE =
             "(?=[\\w-]*[A-Z])[\\w-]{22,}"
+                    + "|\\b[0-9a-f]{8}-[0-9a-f-]{27}" // before durations: it may begin like one
                     + "|\\d+\\.\\d+\\.\\d+[+~-][\\w.]+"
                     + "|\\b(\\d{4}-)?\\d\\d-\\d\\d(T[\\d:.]+(Z|[+-][\\d:]+)?)?"
                     + "|\\b\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?\\b"
@@ -27,7 +33,6 @@ enum Likeness {
                     + "|(undo of |--at=|[Ee]ntries (up|1) to |as of entry |--known=)\\d+"
                     + "|node\\d is the leader"
                     + "|\\b(pid|process|process id) \\d+|\\[\\d+]"
-                    + "|\\b[0-9a-f]{8}-[0-9a-f-]{27}"
                     + "|\\b(?=[a-f]*\\d)[0-9a-f]{7,}\\b";
 
     private final Pattern ignored;
@@ -42,6 +47,13 @@ enum Likeness {
                         .map(part -> Pattern.quote(essence(part)))
                         .collect(Collectors.joining(".*"));
         return essence(printed).matches(pattern);
+    }
+
+    /** The first printed line that is like no line of the page. */
+    Optional<String> firstUnknownLine(List<String> shown, String printed) {
+        return printed.lines()
+                .filter(line -> shown.stream().noneMatch(known -> holds(known, line)))
+                .findFirst();
     }
 
     private String essence(String text) {

@@ -92,7 +92,7 @@ class ManualIT {
                 boolean isSilent =
                         run.out().isBlank() || example.output().equals(Example.ANY_OUTPUT);
                 if (!IS_UPDATE || (isSilent && run.status() != 0)) {
-                    fail(describe(page, example, run));
+                    fail(describe(page, example, run, likeness));
                 }
                 int start = example.outputStart() + shift;
                 List<String> printed = folded(names.toShown(run.out()));
@@ -158,12 +158,16 @@ class ManualIT {
         return likeness.holds(shown, run.out()) && (run.status() == 0 || !isSilent);
     }
 
-    private static String describe(Path page, Example example, CommandRun run) {
-        return "%s:%d: %s%n--- the page shows:%n%s%n--- it printed, with exit status %d:%n%s"
+    /** The summary of a test run has only the first line, so that line names a difference. */
+    private static String describe(Path page, Example example, CommandRun run, Likeness likeness) {
+        return "%s:%d: %s%s%n--- the page shows:%n%s%n--- it printed, with exit status %d:%n%s"
                 .formatted(
                         page,
                         example.outputStart(),
                         example.command(),
+                        likeness.firstUnknownLine(example.output(), run.out())
+                                .map(" printed: "::concat)
+                                .orElse(""),
                         String.join("\n", example.output()),
                         run.status(),
                         run.out());
