@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.it.cluster;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -212,6 +214,17 @@ public final class Lan implements AutoCloseable {
             host.create();
         }
         return lan;
+    }
+
+    /** Linux has one table of neighbours for all namespaces, and drops packets when it is full. */
+    static void requireRoomForNeighbours(int hostCount) throws IOException {
+        Path limit = Path.of("/proc/sys/net/ipv4/neigh/default/gc_thresh3");
+        int needed = hostCount * (hostCount - 1);
+        if (Files.exists(limit) && Long.parseLong(Files.readAllLines(limit).get(0)) < needed) {
+            throw new IOException(
+                    "%d hosts need a larger table of neighbours; run 'sysctl net.ipv4.neigh.default.gc_thresh3=%d'"
+                            .formatted(hostCount, 2 * needed));
+        }
     }
 
     /** Gives each host a second cable to another switch; faults concern only the first. */
