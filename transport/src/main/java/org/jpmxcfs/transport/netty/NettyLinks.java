@@ -50,7 +50,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     private static final int SECURING_MAX = 4;
 
     /** Most published keys: the status entries of a node, and as many samples. */
-    private static final int KEYS_MAX = 8192;
+    static final int KEYS_MAX = 8192;
 
     /**
      * For each peer, the pause after values were sent. Values come in bursts, and those of a pause

@@ -366,6 +366,28 @@ class NettyLinksTest {
     }
 
     @Test
+    void shouldSendADeletionThatMakesRoomForAnotherKeyOfItsBatch() throws IOException {
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2))) {
+            for (int i = 0; i < NettyLinks.KEYS_MAX; i++) {
+                one.publish("key" + i, "value");
+            }
+            one.connect(two);
+            two.connect(one);
+            Await.until("all are told", () -> two.published.size() == NettyLinks.KEYS_MAX);
+
+            one.onLoop(
+                    () -> {
+                        one.publish("key0", "");
+                        one.publish("further", "value");
+                    });
+
+            two.awaitPublished(1, "further", "value");
+            assertEquals("", two.published.get("1/key0"));
+        }
+    }
+
+    @Test
     void shouldSendTheValuesThatWaitBeforeItCloses() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(cluster.identity(2))) {
