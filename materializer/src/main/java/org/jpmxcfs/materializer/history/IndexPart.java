@@ -74,9 +74,7 @@ final class IndexPart {
     private static final int IS_OMITTED = 2;
     private static final int COUNT_SHIFT = 2;
 
-    /**
-     * How far behind a part the authors of its changes are searched: a minute of a large cluster.
-     */
+    /** How far behind a part the authors of its changes are searched: 20 s with 64 nodes. */
     static final int LATE_AUTHOR_ENTRIES = 2 << 10;
 
     private static final int UNKNOWN_AUTHOR = 0; // its number; it has no process
