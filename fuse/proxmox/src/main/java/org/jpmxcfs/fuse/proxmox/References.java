@@ -304,11 +304,6 @@ public final class References {
         return names(ROWS.get(Reference.GUESTS), List.of(setting));
     }
 
-    /** What a property in a file of sections names. */
-    public static Set<Named> namesInProperty(String path, Field property) {
-        return names(in(path), List.of(property));
-    }
-
     private static Set<Named> names(List<Reference> rows, List<Field> fields) {
         Set<Named> found = new LinkedHashSet<>();
         Change noting =
