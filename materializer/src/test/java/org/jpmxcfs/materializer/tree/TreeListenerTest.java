@@ -141,5 +141,7 @@ class TreeListenerTest {
         // then
         assertEquals(List.of("f"), told);
         assertEquals(2, sound.names.size());
+        String failure = t.tree.listeners().firstFailure().orElseThrow();
+        assertEquals("test: deaf", failure.replaceFirst(".*TreeListenerTest\\S*: ", ""));
     }
 }

@@ -115,7 +115,7 @@ final class ServedNode implements AutoCloseable {
                 null,
                 true,
                 "",
-                new NodeStatus.Tree(1, 1, 1, 0, 0, "0"),
+                new NodeStatus.Tree(1, 1, 1, 0, 0, "0", ""),
                 new NodeStatus.Journal(
                         1, 1, 1, 0, 0, 0, 0, 4_096L, 0L, 0L, 0L, null, 0, null, "", "", "", "", "",
                         ""),

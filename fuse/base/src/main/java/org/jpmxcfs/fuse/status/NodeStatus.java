@@ -88,6 +88,8 @@ public record NodeStatus(
      * @param contentBytes size of all files
      * @param checksum equal on two nodes that have applied the same entries; only the digit f while
      *     it is unknown
+     * @param listenerTrouble which part of the daemon has failed at a change of the tree, and is
+     *     not notified any more; empty if none has
      */
     public record Tree(
             long version,
@@ -95,7 +97,8 @@ public record NodeStatus(
             long entries,
             @Measured(Unit.BYTES) long contentBytes,
             long guests,
-            String checksum) {
+            String checksum,
+            String listenerTrouble) {
         public boolean hasUnknownChecksum() {
             return "ffffffffffffffff".equals(checksum);
         }
@@ -255,6 +258,10 @@ public record NodeStatus(
                             add(notes, "cluster: ", cluster.trouble());
                             add(notes, "", cluster.fencingRisk());
                         });
+        add(
+                notes,
+                "a part of the daemon misses all changes since it failed (restart the daemon): ",
+                tree == null ? null : tree.listenerTrouble);
         if (journal != null) {
             add(notes, "the audit trail has failed: ", journal.auditTrouble);
             add(notes, "old entries cannot be deleted: ", journal.retentionTrouble);

@@ -111,7 +111,7 @@ class NodeStatusTest {
                 "{'node':'a','version':'1','mountPoint':'/m','dataDir':'/d','processId':7,"
                         + "'startTime':5,'durability':'batch','hasMount':true,'quorate':true,'trouble':'',"
                         + "'tree':{'version':1,'appliedIndex':2,'entries':3,'contentBytes':4,"
-                        + "'guests':5,'checksum':'6'},"
+                        + "'guests':5,'checksum':'6','listenerTrouble':''},"
                         + "'journal':{'firstIndex':1,'lastIndex':2,'syncedIndex':3,"
                         + "'oldestUnsyncedMillis':4,'longestUnsyncedMillis':5,"
                         + "'runningSyncMillis':0,'syncs':6,"
@@ -229,7 +229,7 @@ class NodeStatusTest {
                 null,
                 true,
                 "",
-                new Tree(1, 2, 3, 4, 5, "6"),
+                new Tree(1, 2, 3, 4, 5, "6", ""),
                 new Journal(
                         1, 2, 3, 4, 5, 0, 6, 7L, 8L, 11L, 12L, 13L, 9, 10L, "", "", "", "", "", ""),
                 new Database(1, 2, 3, true, 4, 5, 6, 7L, "", ""),

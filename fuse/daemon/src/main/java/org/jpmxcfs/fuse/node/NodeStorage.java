@@ -331,7 +331,8 @@ final class NodeStorage extends NodePart {
                 tree.nodeCount(),
                 tree.totalBytes(),
                 tree.guests().list().size(),
-                String.format("%016x", tree.checksum()));
+                String.format("%016x", tree.checksum()),
+                tree.listeners().firstFailure().orElse(""));
     }
 
     NodeStatus.Journal journalStatus(long runMillis, String viewTrouble) {

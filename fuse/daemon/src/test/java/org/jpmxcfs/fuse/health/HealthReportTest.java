@@ -139,6 +139,19 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldWarnOfAListenerOfTheTreeThatHasFailed() throws Exception {
+        add("{'quorate':true,'tree':{'listenerTrouble':'TrialWatch: no such file'}}");
+
+        assertEquals(
+                List.of(
+                        new Finding(
+                                Level.WARNING,
+                                "a part of the daemon misses all changes since it failed (restart"
+                                        + " the daemon): TrialWatch: no such file")),
+                report.findings());
+    }
+
+    @Test
     void shouldWarnOfAReaderThatKeepsOldEntries() throws Exception {
         add(
                 "{'quorate':true,'journal':{'retentionTrouble':'process 7 is still reading the old journal entries'}}");

@@ -24,7 +24,7 @@ class StatusMetricsTest {
                         null,
                         true,
                         "",
-                        new NodeStatus.Tree(1, 12, 3, 4, 5, "6"),
+                        new NodeStatus.Tree(1, 12, 3, 4, 5, "6", ""),
                         new NodeStatus.Journal(
                                 2, 12, 10, 0, 0, 0, 0, 4096L, null, 0L, 60L, null, 8192, null, "",
                                 "", "", "", "", ""),
