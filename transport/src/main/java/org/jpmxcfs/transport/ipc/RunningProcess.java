@@ -17,6 +17,10 @@ import java.util.stream.Stream;
  */
 public final class RunningProcess {
     private static final Path PROCESSES = Path.of("/proc");
+    private static final long TICK_NANOS = 10_000_000; // USER_HZ is 100
+
+    /** The position of utime in a line of stat, counted from the state; stime follows it. */
+    private static final int USER_TIME_FIELD = 11;
 
     private RunningProcess() {}
 
@@ -28,6 +32,20 @@ public final class RunningProcess {
     /** Whether any of its threads is on a processor, waits for one, or waits for a disk. */
     public static boolean isBusy(long pid) {
         return hasThread(pid, state -> state == 'R' || state == 'D');
+    }
+
+    /**
+     * The processor time of all its threads; 0 if it is gone. {@link ProcessHandle#info} would also
+     * read the arguments from the process's memory, and so wait for swap.
+     */
+    public static long processorNanos(long pid) {
+        try {
+            String[] fields = statFromState(PROCESSES.resolve(Long.toString(pid))).split(" ", -1);
+            long userTicks = Long.parseLong(fields[USER_TIME_FIELD]);
+            return (userTicks + Long.parseLong(fields[USER_TIME_FIELD + 1])) * TICK_NANOS;
+        } catch (IOException gone) {
+            return 0;
+        }
     }
 
     /**
@@ -62,13 +80,17 @@ public final class RunningProcess {
         }
     }
 
-    // The state is the first word behind the name in parentheses.
     private static boolean isIn(Path thread, IntPredicate state) {
         try {
-            String line = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
-            return state.test(line.charAt(line.lastIndexOf(')') + 2));
+            return state.test(statFromState(thread).charAt(0));
         } catch (IOException gone) {
             return false;
         }
+    }
+
+    // The state is the first word behind the name in parentheses.
+    private static String statFromState(Path directory) throws IOException {
+        String line = Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
+        return line.substring(line.lastIndexOf(')') + 2);
     }
 }

@@ -31,12 +31,14 @@ final class HistoryChild {
 
     private final Process process;
     private final Link link;
+    private final HangTimer hangTimer;
     private final Answer<Report> report = new Answer<>();
     private final Answer<Checked> checked = new Answer<>();
     private volatile boolean hasEnded;
 
     private HistoryChild(Process process, Handlers handlers) {
         this.process = process;
+        this.hangTimer = new HangTimer(process.pid());
         this.link =
                 new Link(
                         "the history process",
@@ -95,6 +97,11 @@ final class HistoryChild {
     /** How long it has owed a report; 0 if it owes none. */
     long silenceNanos() {
         return report.pendingNanos();
+    }
+
+    /** The part of {@link #silenceNanos} in which it could have answered. Only one thread calls. */
+    long sampleHangNanos() {
+        return hangTimer.sample(silenceNanos());
     }
 
     /** Asks for a report without waiting, so that {@link #silenceNanos} shows a freeze. */

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a history process while one is needed: starts it, ends it when it is idle, kills it when it
- * stops answering, and starts it again after growing pauses. Any thread may call.
+ * hangs, and starts it again after growing pauses. Any thread may call.
  *
  * <p>The kernel kills the process when the thread that started it ends. So only the supervisor's
  * own thread starts it.
@@ -29,12 +29,15 @@ final class HistorySupervisor implements AutoCloseable {
     private static final String MISSING =
             "; until it is back, the web UI, the History tab, syslog and mail are off";
 
+    /** How often a silent process is sampled within {@link Times#killedAfter}. */
+    private static final int HANG_SAMPLE_COUNT = 45;
+
     /**
      * The times of the supervision.
      *
      * @param probeEvery between two questions to an idle process
      * @param silentAfter without an answer: {@code health} warns, and requests are refused
-     * @param killedAfter without an answer; twice as long while the process starts
+     * @param killedAfter without an answer, as {@link HangTimer} counts it
      * @param firstPause before a restart; it doubles with each failure
      * @param longestPause also the time after which a process counts as stable again
      * @param lookEvery between two looks for work
@@ -164,10 +167,11 @@ final class HistorySupervisor implements AutoCloseable {
         if (running.hasEnded()) {
             return failed(running.kill());
         }
-        long limitNanos = times.killedAfter().toNanos() * (running.isReady() ? 1 : 2);
-        if (running.silenceNanos() >= limitNanos) {
+        long limitNanos = times.killedAfter().toNanos();
+        if (running.sampleHangNanos() >= limitNanos) {
+            long silentSeconds = seconds(running.silenceNanos());
             running.kill();
-            return failed("was killed after %d s without an answer".formatted(seconds(limitNanos)));
+            return failed("was killed after %d s without an answer".formatted(silentSeconds));
         }
         if (running.isReady()) {
             failure = "";
@@ -178,7 +182,8 @@ final class HistorySupervisor implements AutoCloseable {
             }
             probeIfDue(running);
         }
-        return Math.min(times.probeEvery().toNanos(), limitNanos - running.silenceNanos());
+        long sampleNanos = running.silenceNanos() > 0 ? limitNanos / HANG_SAMPLE_COUNT : limitNanos;
+        return Math.min(times.probeEvery().toNanos(), sampleNanos);
     }
 
     /** Hides the process from requests, unless one has just come. */
@@ -283,16 +288,15 @@ final class HistorySupervisor implements AutoCloseable {
         }
     }
 
-    /** Why the process does not work; empty while it does, and until its first start is over. */
+    /** Why the process does not work; empty while it does, and during a first start in time. */
     private String trouble() {
-        return ready().map(HistoryChild::silenceNanos)
-                .map(
-                        nanos ->
-                                nanos < times.silentAfter().toNanos()
-                                        ? ""
-                                        : "the history process has not answered for %d s"
-                                                .formatted(seconds(nanos)))
-                .orElse(failure);
+        Optional<HistoryChild> running = child.filter(process -> !process.hasEnded());
+        boolean isReady = running.filter(HistoryChild::isReady).isPresent();
+        long silenceNanos = running.map(HistoryChild::silenceNanos).orElse(0L);
+        if (silenceNanos >= (isReady ? times.silentAfter() : times.killedAfter()).toNanos()) {
+            return "the history process has not answered for %d s".formatted(seconds(silenceNanos));
+        }
+        return isReady ? "" : failure;
     }
 
     NodeStatus.HistoryProcess status() {

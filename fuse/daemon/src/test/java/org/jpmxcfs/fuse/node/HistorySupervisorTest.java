@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.LinkRequests;
 import org.jpmxcfs.fuse.control.StartingException;
@@ -43,6 +44,13 @@ class HistorySupervisorTest {
             head -c 1 >/dev/null
             printf '\\377\\377\\377\\377\\377\\377\\377\\377\\000\\000\\000\\015{"result":{}}'
             exec sleep 600""";
+
+    /** Never answers, and gets a fiftieth of a processor beside a loop that ends with it. */
+    private static final String STARVES =
+            """
+            cpu=$(sed -nE 's/^Cpus_allowed_list:\\s*([0-9]+).*/\\1/p' /proc/self/status)
+            taskset -c $cpu sh -c "while kill -0 $$; do :; done" >/dev/null 2>&1 &
+            exec taskset -c $cpu nice -n 19 sh -c 'while :; do :; done'""";
 
     private final List<Long> startNanos = new CopyOnWriteArrayList<>();
     private final List<Long> processIds = new CopyOnWriteArrayList<>();
@@ -122,6 +130,34 @@ class HistorySupervisorTest {
 
         assertFalse(ProcessHandle.of(processIds.get(0)).isPresent());
         assertTrue(supervisor.status().failures() >= 1);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepAndReportAProcessThatOnlyWaitsForTheProcessor() {
+        Duration limit = Duration.ofSeconds(1);
+        supervise(STARVES, keeping(NEVER, limit, NEVER), Duration.ZERO);
+        Pattern farBeyondLimit = Pattern.compile("has not answered for ([3-9]|\\d\\d+) s");
+
+        Until.holds(
+                "a long silence, or a kill",
+                () ->
+                        farBeyondLimit.matcher(supervisor.status().trouble()).find()
+                                || supervisor.status().failures() > 0);
+
+        assertEquals(0, supervisor.status().failures());
+        assertEquals(processIds.get(0), supervisor.status().processId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"while :; do :; done", "kill -STOP $$"})
+    @Tag("slow")
+    void shouldKillAProcessThatLoopsOrIsStoppedInItsStart(String script) {
+        supervise(script, keeping(NEVER, Duration.ofMillis(300), NEVER), Duration.ZERO);
+
+        Until.holds("a kill", () -> supervisor.status().trouble().contains("was killed after"));
+
+        Until.holds("its end", () -> ProcessHandle.of(processIds.get(0)).isEmpty());
     }
 
     @Test
