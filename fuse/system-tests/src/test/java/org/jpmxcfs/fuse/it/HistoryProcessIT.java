@@ -53,8 +53,17 @@ class HistoryProcessIT {
         daemon = Daemon.of(HistoryProcessIT.class);
         javaOptions = Files.writeString(daemon.beside("java-options"), "");
         daemon.setEnvironment("JPMXCFS_HISTORY_JAVA_OPTS", "@" + javaOptions);
+        daemon.setEnvironment("JPMXCFS_TEST_HISTORY_ON_REQUEST", "false");
         daemon.startInForeground();
         Files.createDirectories(daemon.mount("nodes/node1/qemu-server"));
+    }
+
+    @Test
+    void shouldStartForAChangeAlthoughNobodyAsks() throws IOException {
+        Files.writeString(daemon.mount("qemu-server/100.conf"), "name: web\n");
+
+        Path view = new DataDirectory(daemon.data()).view();
+        Until.holds("the view of the history", () -> Files.exists(view));
     }
 
     @Test
