@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the example of the manual in a Java of its own, with the options that the page names. */
+@Tag("slow")
 class LibraryExampleTest {
     private static final Path PAGE = Path.of("../docs/internals/libraries.md");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -48,7 +49,6 @@ class LibraryExampleTest {
 
     @ParameterizedTest
     @MethodSource("options")
-    @Tag("slow")
     void shouldNameAllOptionsIfOneIsMissing(String missing) throws Exception {
         Run run = runWith(options().stream().filter(option -> !option.equals(missing)).toList());
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SegmentStartsTest {
     private static final int SEGMENTS = 20;
 
@@ -40,7 +41,6 @@ class SegmentStartsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldListSegmentsAsTheyAreCompressed() throws Exception {
         // given a journal that stays open, and a segment that cannot be read
         try (ChronicleJournal journal = open(0)) {
@@ -75,7 +75,6 @@ class SegmentStartsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldDoWithoutADamagedFile() throws Exception {
         // given
         long last = write();

@@ -53,6 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The index gives the same history as the entries. */
+@Tag("slow")
 class HistoryIndexTest {
     private static final int PART_ENTRIES = 50;
     private static final int FILE_BYTES = 4 << 10;
@@ -101,7 +102,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldAgreeWithTheEntries() throws IOException {
         // given
         long seed = TestSeed.get();
@@ -136,7 +136,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLoadTheSameContentsWhateverPositionTheDatabaseHas() throws IOException {
         // given
         Random random = new Random(TestSeed.get());
@@ -171,7 +170,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRebuildTheDatabaseOfAFullReplay() throws IOException {
         // given
         Random random = new Random(TestSeed.get());
@@ -324,7 +322,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotReplayTheJournalForATemporaryFileThatWasLeftBehind() throws IOException {
         // given
         indexing = indexer(5);
@@ -643,7 +640,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldAgreeOnceTheBaseHasPassedATransfer() throws IOException {
         // given
         long seed = TestSeed.get();
@@ -687,7 +683,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReadTheEntriesIfAFileIsMissingOrDamaged() throws IOException {
         // given
         write(new Random(7), 1_500);
@@ -820,7 +815,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldStoreNoChangesOfFilesThatAreRewrittenAllTheTime() throws IOException {
         // given
         indexing = indexer(10);
@@ -913,7 +907,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReadNoMoreEntriesOfAJournalTenTimesAsLong() throws IOException {
         // given
         Random random = new Random(7);
@@ -941,7 +934,6 @@ class HistoryIndexTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReadNoneOfTheEntriesBetweenTwoDistantStates() throws IOException {
         // given
         write(new Random(7), 3_000);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Marks lead to the same entry as a search of whole parts. */
+@Tag("slow")
 class TimeLookupTest {
     private static final int PART_ENTRIES = 2 * TimeSpan.MARK_EVERY_ENTRIES;
     private static final int ENTRIES = 6 * PART_ENTRIES + 700;
@@ -48,7 +49,6 @@ class TimeLookupTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReadFewEntriesWhileTheClocksAgree() throws IOException {
         write(entry -> random.nextInt(9_000));
         CountedEntries counted = new CountedEntries(entries());
@@ -67,7 +67,6 @@ class TimeLookupTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldAgreeWithTheSearchWhateverTheClocksAndTheBase() throws IOException {
         int wrongFrom = random.nextInt(ENTRIES);
         int wrongTo = wrongFrom + random.nextInt(PART_ENTRIES);

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class QueryWatchdogTest {
     private static final Duration LIMIT = Duration.ofMillis(500);
 
@@ -30,7 +31,6 @@ class QueryWatchdogTest {
 
     /** The delivery waits until a second watchdog, which counts all time, has given up. */
     @Test
-    @Tag("slow")
     void shouldNotCountTheWaitOfADelivery() throws IOException {
         CompletableFuture<String> givenUp = new CompletableFuture<>();
         try (QueryWatchdog counting = QueryWatchdog.start(LIMIT, givenUp::complete);

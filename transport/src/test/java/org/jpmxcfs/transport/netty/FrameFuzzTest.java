@@ -24,9 +24,11 @@ import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.raft.wire.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random frames there and back, and random bytes. {@code -Dseed=S} repeats a run. */
+@Tag("slow")
 class FrameFuzzTest {
     private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 20_000;

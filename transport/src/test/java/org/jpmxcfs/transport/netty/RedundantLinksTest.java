@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes with two links, of which the second has the higher priority. */
+@Tag("slow")
 class RedundantLinksTest {
     private static final int LARGE_BYTES = 100_000;
 
@@ -58,7 +59,6 @@ class RedundantLinksTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldChangeToTheSpareLinkBeforeTheConnectionEndsAndReturn() throws IOException {
         // given
         connect(Times.patient());
@@ -101,7 +101,6 @@ class RedundantLinksTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepOneConnectionToAnOlderVersionAndDialTheOtherLinkWhenItEnds() throws IOException {
         one = new TestNode(cluster.identity(1));
         try (SSLServerSocket second = RawTls.listen(cluster.identity(2))) {

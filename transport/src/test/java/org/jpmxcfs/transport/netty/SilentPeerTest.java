@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that are linked, and then do not read or do not answer. */
+@Tag("slow")
 class SilentPeerTest {
     private static final int RECEIVE_BYTES = 64 << 10;
     private static final long SHORT_MILLIS = 500;
@@ -90,7 +91,6 @@ class SilentPeerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepAConnectionThatAnswers() throws IOException {
         try (SSLServerSocket server = RawTls.listen(silent);
                 TestNode one = impatient(LONG_MILLIS)) {
@@ -108,7 +108,6 @@ class SilentPeerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTestAnIdleConnectionAndCloseItWithoutAnAnswer() throws IOException {
         try (SSLServerSocket server = RawTls.listen(silent);
                 TestNode one = new TestNode(cluster.identity(1))) {
@@ -137,7 +136,6 @@ class SilentPeerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldCutAPeerThatPingsAndDoesNotRead() throws IOException {
         try (LogLines log = new LogLines();
                 TestNode one = new TestNode(cluster.identity(1));
@@ -157,7 +155,6 @@ class SilentPeerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldSendHeartbeatsWhileEntriesQueueToASlowReader() throws IOException {
         try (SSLServerSocket server = RawTls.listen(silent);
                 TestNode one = new TestNode(cluster.identity(1))) {
@@ -201,7 +198,6 @@ class SilentPeerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldBackOffFromAPeerThatRefuses() throws IOException {
         try (LogLines log = new LogLines();
                 TestNode one = new TestNode(cluster.identity(1));

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Handshakes of a node whose thread for TLS is short of processor time. */
+@Tag("slow")
 class SlowHandshakeTest {
     private static final long LIMIT_MILLIS = 500;
 
@@ -61,7 +62,6 @@ class SlowHandshakeTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotCountTheWaitForItsOwnThreadAgainstThePeer() throws IOException {
         try (TestNode busy =
                         new TestNode(
@@ -85,7 +85,6 @@ class SlowHandshakeTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldGiveASlowPeerTwiceAsLongAfterEachExpiry() throws IOException {
         try (ServerSocket slow = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
                 TestNode one =

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of an archive as rrdtool sees them. */
+@Tag("slow")
 class RrdArchiveTest {
     private static final String RRDTOOL = "/usr/bin/rrdtool";
     private static final String RRDCACHED = "/usr/bin/rrdcached";
@@ -95,7 +96,6 @@ class RrdArchiveTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldCreateFilesItselfWhenRrdcachedMayOnlyUpdateThem() throws Exception {
         // given
         Prerequisites.requireProgram(RRDCACHED, "rrdcached");
@@ -112,7 +112,6 @@ class RrdArchiveTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFollowRrdcachedWhenItIsRestartedAndWhenItEnds() throws Exception {
         // given
         Prerequisites.requireProgram(RRDCACHED, "rrdcached");
@@ -136,7 +135,6 @@ class RrdArchiveTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldWriteFilesItselfWhenRrdcachedIsSilent() throws Exception {
         // given: it has the connection and does not answer
         try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

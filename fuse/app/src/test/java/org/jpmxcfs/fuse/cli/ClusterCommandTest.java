@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ClusterCommandTest {
     private static final Member SELF = new Member(1, "node1", "10.0.0.1", 5410, true);
 
@@ -221,7 +222,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldSeparateAMemberWithoutFilesOfItsOwn() throws Exception {
         // given
         create("home");
@@ -292,7 +292,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldMakeANewClusterOfASurvivor() throws Exception {
         // given
         create("home");

@@ -65,6 +65,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code cluster join} against the links and the desk of a member in the same process. */
+@Tag("slow")
 class ClusterJoinTest {
     private static final String TREE_ID = "a".repeat(20);
 
@@ -290,7 +291,6 @@ class ClusterJoinTest {
 
     @ParameterizedTest
     @CsvSource({"--yes, false", "--replace, false", "--yes, true", "--replace, true"})
-    @Tag("slow")
     void shouldHaveItsTreeAgainIfItLeavesBeforeItHasThatOfTheCluster(
             String option, boolean isStarted) throws Exception {
         // given
@@ -405,7 +405,6 @@ class ClusterJoinTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRecognizeItsClusterByTheIdAndNotByNames() throws Exception {
         // given tokens of clusters with other CAs, as after a recovery
         formerMember(false);
@@ -423,7 +422,6 @@ class ClusterJoinTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldBringAllItsGuestsAfterASeparation() throws Exception {
         formerMember(true);
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Archives of nodes on machines that are directories here. */
+@Tag("slow")
 class NodeCommandTest {
     private static final String GUEST = "nodes/node1/qemu-server/100.conf";
     private static final String CONF =
@@ -84,7 +85,6 @@ class NodeCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldBringASingleNodeBack() throws Exception {
         // given
         change(old, GUEST, "memory: 1024");
@@ -118,7 +118,6 @@ class NodeCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldBringBackChangesThatOnlyTheHistoryArchiveHas() throws Exception {
         change(old, GUEST, "memory: 1024");
         change(old, GUEST, "memory: 2048");
@@ -399,7 +398,6 @@ class NodeCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldUnpackAlsoWithTheOptionsThatScriptsAlwaysGive() throws Exception {
         change(old, GUEST, "memory: 1024");
         backUpEncrypted();
@@ -421,7 +419,6 @@ class NodeCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRefuseWhatIsNoWholeArchiveAndChangeNothing() throws Exception {
         // given
         change(old, GUEST, "memory: 1024");

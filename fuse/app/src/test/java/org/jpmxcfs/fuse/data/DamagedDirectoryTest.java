@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The usual accidents of a data directory, with the words of the start and of the commands. */
+@Tag("slow")
 class DamagedDirectoryTest {
     private static final String OPTIONS = "datacenter.cfg";
 
@@ -155,7 +156,6 @@ class DamagedDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void shouldServeTheBackupOfARunningNodeAndSupersedeLaterChanges(boolean isCompressed)
             throws IOException {
         // given
@@ -192,7 +192,6 @@ class DamagedDirectoryTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldServeEachOfTwoBackupsThatAreTriedInTurn() throws IOException {
         // given
         Path first = backUpWith("de");

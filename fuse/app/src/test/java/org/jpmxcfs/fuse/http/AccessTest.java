@@ -22,12 +22,14 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Authentication, and what each user may see. */
+@Tag("slow")
 class AccessTest {
     private static final byte[] SECRET = "secret\n".getBytes(StandardCharsets.UTF_8);
 

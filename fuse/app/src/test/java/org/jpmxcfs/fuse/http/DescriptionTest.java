@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares {@code openapi.json} with the actual answers. */
+@Tag("slow")
 class DescriptionTest {
     private static final String GUEST = "nodes/node1/qemu-server/100.conf";
 
@@ -100,7 +101,6 @@ class DescriptionTest {
                     /guests       | /guests?node=node1&limit=1
                     /guests/moves | /guests/moves
                     """)
-    @Tag("slow")
     void shouldAnswerAsDescribed(String path, String question) throws Exception {
         JsonNode answer = client.json(question);
 

@@ -18,6 +18,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The history, and restorations, over the web interface. */
 // The HTTP client of Java 17 ignores an interrupt while it waits for the next line of a stream.
 @Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class HistoryPagesTest {
     @TempDir Path dir;
     private ServedNode node;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Malicious, malformed and slow clients. */
+@Tag("slow")
 class HostileClientsTest {
     private static final int SLOW = 1_000;
     private static final int WATCHERS_MAX = 64;
@@ -59,7 +60,6 @@ class HostileClientsTest {
                 " folded: b|",
                 "X\u0001: a|"
             })
-    @Tag("slow")
     void shouldRejectAmbiguousRequests(String headers) throws Exception {
         String answers =
                 node.raw(
@@ -92,7 +92,6 @@ class HostileClientsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldAnswerOthersWhileAThousandClientsSendAByteASecond() throws Exception {
         // given
         List<SocketChannel> slow = new ArrayList<>();

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients expect from any server (RFC 9110). */
+@Tag("slow")
 class HttpSemanticsTest {
     private static final String FILE = "/api/v1/file?path=storage.cfg";
 
@@ -70,7 +71,6 @@ class HttpSemanticsTest {
                     DELETE  | /api/v1/restore  | POST
                     PUT     | /api/v1/session  | GET, HEAD, POST, DELETE
                     """)
-    @Tag("slow")
     void shouldNameTheMethodsThatAPathSupports(String method, String path, String allowed)
             throws Exception {
         HttpResponse<String> answer = program.send(method, path, "");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the tab with the recorded answers of Proxmox VE 9.2. The recording has the files of a
  * datacenter, whose secrets contain the word SECRET, then a line for each user or token.
  */
+@Tag("slow")
 class ProxmoxVerdictsTest {
     private static final Path RECORDING = Path.of("src/test/resources/proxmox-ui/verdicts.jsonl");
 
@@ -119,7 +120,6 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFindBySettingOnlyReadableObjects() throws IOException {
         // The single letters match settings of most kinds of object.
         for (String setting : List.of("e", "a", "memory", "lxc", "password", "key", "vnet")) {
@@ -136,7 +136,6 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldSearchOnlyWhatTheUserSees() throws IOException {
         for (String words : List.of("carol", "vault", "NoAccess except", "101", "dmz")) {
             List<Row> all = rows(author, search(words));
@@ -179,7 +178,6 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldPlanAnUndoOnlyForWhoReadsItsObject() throws IOException {
         Map<String, String> edits =
                 Map.of(
@@ -212,7 +210,6 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFillEachPageWithReadableChangesOnly() throws IOException {
         for (Verdict verdict : verdicts) {
             List<Row> all = rows(verdict, filter("", ""));

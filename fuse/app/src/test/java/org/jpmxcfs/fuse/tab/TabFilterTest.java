@@ -16,11 +16,13 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class TabFilterTest {
     @TempDir private Path directory;
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes that have missed different edits of one guest. Edit N is made in minute N. */
+@Tag("slow")
 class TabGapsTest {
     private static final TabUser USER =
             TabStory.user("root@pam", "/=Sys.Audit,Sys.Syslog /vms/100=VM.Audit");
@@ -55,7 +56,6 @@ class TabGapsTest {
         "x.x.xx xx.x.x, 5 4 3 2 1 0",
         ".x..xx .x..xx, 5 4 T (1) 1 T (start)"
     })
-    @Tag("slow")
     void shouldShowEachEditThatAnyNodeHasOnceAndARowForTheRest(String seen, String trail)
             throws IOException {
         for (String edits : seen.split(" ", -1)) {

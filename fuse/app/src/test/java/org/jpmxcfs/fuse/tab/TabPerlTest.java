@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The tab's Perl in taint mode, between stand-ins for Proxmox and the daemon's real socket. */
+@Tag("slow")
 class TabPerlTest {
     private static final String MODULES = "../src/proxmox-ui/perl";
     private static final String STAND_INS = "src/test/resources/proxmox-ui";
@@ -312,7 +313,6 @@ class TabPerlTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldGiveUpOnADaemonThatIsMissingFrozenOrDead() throws IOException {
         String missing = call("changes");
         String frozen;

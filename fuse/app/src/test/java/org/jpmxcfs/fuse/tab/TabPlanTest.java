@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class TabPlanTest {
     private static final String AUDIT =
             "Sys.Audit,Pool.Audit,Datastore.Audit,SDN.Audit,Mapping.Audit";
@@ -125,7 +126,6 @@ class TabPlanTest {
                     nodes/node1/qemu-server/100.conf; name: a; name: b; the configuration of a guest
                     priv/storage/nas.pw; ''; ''; a secret
                     """)
-    @Tag("slow")
     void shouldGiveTheReasonAndTheCommandWhereItHasNoRequests(
             String path, String before, String after, String reason) throws IOException {
         TabPlan plan = planOf(path, before, after);
@@ -161,7 +161,6 @@ class TabPlanTest {
         "a b, b a, c b a, c a b, true",
         "a b c, a c, d a c, d b a c, false"
     })
-    @Tag("slow")
     void shouldCallAChangeOfRulesUndoneInSpiteOfLaterOnes(
             String before, String after, String later, String now, boolean isUndone)
             throws IOException {
@@ -269,7 +268,6 @@ class TabPlanTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldCallAChangeUndoneWhoseFileProxmoxHasLeftEmpty() throws IOException {
         long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
         history.save("a@pve", FIREWALL, "");

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a row gives its reader: words, emphasis, details, links, and the needs of its undo. */
+@Tag("slow")
 class TabReadingTest {
     private static final String KEY =
             "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
@@ -84,7 +85,6 @@ class TabReadingTest {
                     datacenter.cfg $ http_proxy: http://a $ http_proxy: http://b $ Datacenter Options: HTTP proxy: http://a -> http://b $ ''
                     priv/shadow.cfg $ b:x: $ b:y: $ User b@pve: Password changed $ secret
                     """)
-    @Tag("slow")
     void shouldUseTheWordsOfProxmoxAndMarkWhatMatters(
             String file, String before, String after, String words, String emphasis)
             throws IOException {
@@ -183,7 +183,6 @@ class TabReadingTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldShowARequestWithoutValuesOnlyToWhoReadsTheLog() throws IOException {
         ClusterStory story = history.story();
         story.later(ClusterStory.worker("bob@pve", "update VM 100: -cipassword SECRET"));

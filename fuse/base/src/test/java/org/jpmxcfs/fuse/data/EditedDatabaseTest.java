@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a config.db that somebody else has written while no daemon ran. */
+@Tag("slow")
 class EditedDatabaseTest {
     private static final String GUEST = "nodes/n1/qemu-server/100.conf";
 
@@ -348,7 +349,6 @@ class EditedDatabaseTest {
                 "parent = 1048576",
                 "version = version + 1048576"
             })
-    @Tag("slow")
     void shouldRebuildWhereASingleBitBreaksARowAfterACrash(String flip) throws Exception {
         // given
         Files.delete(dir.resolve(".written"));

@@ -24,10 +24,12 @@ import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another config.db is put in place after the daemon was killed, which has left its log there. */
+@Tag("slow")
 class PutBackDatabaseTest {
     @TempDir Path dir;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of a config.db that is touched, or goes bad, while it is in use. */
+@Tag("slow")
 class TouchedDatabaseTest {
     private static final int PAGE_BYTES = 512;
 
@@ -74,7 +75,6 @@ class TouchedDatabaseTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldServeTheWholeStateWhicheverPageHasGoneBadSinceItWasClosed() throws Exception {
         // given
         String digest;
@@ -181,7 +181,6 @@ class TouchedDatabaseTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotTakeItsOwnWorkForThatOfOthers() throws Exception {
         try (StoredNode node = open()) {
             for (int i = 0; i < 50; i++) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class DaemonWaitTest {
     private static final Duration USUAL = Duration.ofMillis(1);
     private static final Duration LONG = Duration.ofMinutes(5);
@@ -39,7 +40,6 @@ class DaemonWaitTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldGetTheLateAnswerOfABusyDaemon() throws IOException {
         Path socket = start("1 while time < $^T + 3; print 'a'; <STDIN>");
 

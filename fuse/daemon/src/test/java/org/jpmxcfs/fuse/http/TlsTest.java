@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The protocols of a server with TLS. */
+@Tag("slow")
 class TlsTest {
     private static final byte ALERT = 21;
     private static final byte PROTOCOL_VERSION = 70;
@@ -109,7 +110,6 @@ class TlsTest {
 
     /** A browser does so when its page no longer needs the answer. */
     @Test
-    @Tag("slow")
     void shouldNotCountARequestThatItsClientHasGivenUp() throws Exception {
         // given a server for one connection
         int small = FreePort.next();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes that follow one tree. */
+@Tag("slow")
 class TrialWatchTest {
     private static final Author ANNA = new Author(0, 54_321, 8, "vim");
     private static final String OLD = "totem {\n  config_version: 4\n  token: 1\n}\n";
@@ -154,7 +155,6 @@ class TrialWatchTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReturnToThePreviousConfigWithoutQuorum() throws IOException {
         // given
         useNewConfigWithoutQuorum();
@@ -169,7 +169,6 @@ class TrialWatchTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFollowTheOthersWhereTheyHaveConfirmedTheNewConfig() throws IOException {
         // given
         useNewConfigWithoutQuorum();
@@ -184,7 +183,6 @@ class TrialWatchTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFollowTheOthersWhereTheyHaveBegunAnotherTrial() throws IOException {
         // given
         useNewConfigWithoutQuorum();
@@ -233,7 +231,6 @@ class TrialWatchTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldUndoNothingIfTheClockIsCorrectedSoonAfterAStart() throws IOException {
         // given
         second.close();

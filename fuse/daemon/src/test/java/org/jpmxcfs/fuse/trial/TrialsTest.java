@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class TrialsTest {
     private static final Author ROOT = new Author(0, 0, 7, "vim");
     private static final Author ANNA = new Author(0, 54_321, 8, "vim");
@@ -178,7 +179,6 @@ class TrialsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldHaveOneOutcomeWhereItIsConfirmedAtItsEnd() throws Exception {
         for (int round = 0; round < 30; round++) {
             // given
@@ -429,7 +429,6 @@ class TrialsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldSaveMoreThanAFileOfTheTreeHolds() throws IOException {
         // given
         byte[] random = new byte[1 << 20];
@@ -472,7 +471,6 @@ class TrialsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRefuseFilesThatAreOnlySmallWhenCompressed() throws IOException {
         // given
         for (int i = 0; i < SavedFiles.UNPACKED_BYTES_MAX / Limits.FILE_BYTES_MAX; i++) {
@@ -491,7 +489,6 @@ class TrialsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldUndoALargerTrialOfAnEarlierVersionFileByFile() throws IOException {
         // given: its one part has 125 MiB of files, which were deleted since
         trials.begin(ANNA, "a", LENGTH, List.of("sdn"));

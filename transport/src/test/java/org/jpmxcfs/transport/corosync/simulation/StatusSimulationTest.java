@@ -12,9 +12,11 @@ import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.transport.corosync.sync.StepTime;
 import org.jpmxcfs.transport.corosync.wire.WireLogLine;
 import org.jpmxcfs.transport.seeds.Violation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Status groups under all faults: at rest, everybody knows everything. */
+@Tag("slow")
 class StatusSimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 300);
     private static final long FIRST = Long.getLong("simulation.first", TestSeed.get());

@@ -35,12 +35,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that die, links that fail, disks that are full, while all nodes submit. */
+@Tag("slow")
 class ClusterFaultsTest {
     @TempDir private Path directory;
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    @Tag("slow")
     void shouldLoseNothingAcknowledgedWhenNodesDie(int count) throws Exception {
         long seed = TestSeed.get();
         System.out.println("kills of " + count + " nodes, seed " + seed);
@@ -86,7 +86,6 @@ class ClusterFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldEndTheWaitOfAMoveWhoseTargetIsGivenUpMeanwhile() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             int silentId = 9;
@@ -101,7 +100,6 @@ class ClusterFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLoseNothingAcknowledgedOnBadLinks() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             AtomicInteger turn = new AtomicInteger();
@@ -169,7 +167,6 @@ class ClusterFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("slow")
     void shouldTakePartAgainWhenThereIsSpaceAgain(boolean leads) throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             TestNode full = leads ? cluster.leader() : cluster.follower();
@@ -200,7 +197,6 @@ class ClusterFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("slow")
     void shouldDropEntriesForAWriteThatFindsTheDiskFull(boolean leads) throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 2)) {
             TestNode full = leads ? cluster.leader() : cluster.follower();
@@ -215,7 +211,6 @@ class ClusterFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("slow")
     void shouldDropEntriesAfterAFullDiskHasEndedTheReplica(boolean leads) throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 2)) {
             TestNode full = leads ? cluster.leader() : cluster.follower();
@@ -232,7 +227,6 @@ class ClusterFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepEntriesThatItWithholdsFromOthers() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 2)) {
             TestNode node = cluster.follower();
@@ -254,7 +248,6 @@ class ClusterFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLoseQuorumAndLetChangesWaitWhileItsDiskHangs() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Future<Outcome>> callers = new ArrayList<>();
@@ -297,7 +290,6 @@ class ClusterFaultsTest {
      * The mount has threads for these callers and for readers, and waits 5 s for its last answers.
      */
     @Test
-    @Tag("slow")
     void shouldLimitTheCallersThatWaitAndEndTheirWaitBeforeAStop() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (TestCluster cluster = TestCluster.started(directory, 1)) {
@@ -329,7 +321,6 @@ class ClusterFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldMakeNoSecondReplicaAfterARestartWithAFullDisk() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 1)) {
             // given

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ReplacedTreeTest {
     private static final int NO_DIRECTORY = -1;
 
@@ -34,7 +35,6 @@ class ReplacedTreeTest {
      * back. So any of them may be in either directory.
      */
     @Test
-    @Tag("slow")
     void shouldBringTheTreeBackWhereverAJoinWasKilled() throws IOException {
         int fileCount = filesOf(nodeWithGuest("whole")).size();
         assertTrue(fileCount >= 3, "files: " + fileCount);

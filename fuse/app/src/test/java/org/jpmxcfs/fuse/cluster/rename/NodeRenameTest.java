@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stopped single node gets another name. */
+@Tag("slow")
 class NodeRenameTest {
     private static final Map<String, String> TREE =
             Map.of(
@@ -88,7 +89,6 @@ class NodeRenameTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFinishWhereverItWasKilled() throws IOException {
         // given
         long first = StoppedMachine.lastIndex(machine);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stopped node of a Corosync cluster, with files of all nodes, leaves it. */
+@Tag("slow")
 class NodeSeparationTest {
     private static final String CONF =
             """
@@ -122,7 +123,6 @@ class NodeSeparationTest {
 
     /** The journal has each step, so that a new machine can be as the kill has left the old one. */
     @Test
-    @Tag("slow")
     void shouldFinishWhereverItWasKilled() throws IOException {
         // given
         long first = StoppedMachine.lastIndex(machine) + 1;
@@ -186,7 +186,6 @@ class NodeSeparationTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotEndAChangeOfTheEngineByADryRun() throws IOException {
         // given
         StoppedMachine.write(machine, Map.of(Tree.SEAL, "{}"));
@@ -209,7 +208,6 @@ class NodeSeparationTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRefuseWhatWouldHarmGuests() throws IOException {
         // given
         StoppedMachine.write(

@@ -24,10 +24,12 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plans between the tree of a single node, node2, and that of the cluster that it has joined. */
+@Tag("slow")
 class AdoptionPlanTest {
     private static final String VM =
             """

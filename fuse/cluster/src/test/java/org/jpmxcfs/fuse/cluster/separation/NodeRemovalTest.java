@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node a removes node b from the tree that both had. */
+@Tag("slow")
 class NodeRemovalTest {
     private static final Map<String, String> OF_NODE =
             Map.of("nodes/a/lxc/100.conf", "cores: 1\n", "storage.cfg", "dir: local\n\tnodes a\n");
@@ -53,7 +54,6 @@ class NodeRemovalTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFinishWhereverItWasKilled() throws Exception {
         // given
         long first = StoppedMachine.lastIndex(machine) + 1;
@@ -98,7 +98,6 @@ class NodeRemovalTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNameTheCommandThatTakesAWitnessOut() throws Exception {
         Member pi = new Member(3, "pi", "10.0.0.3", 5410, true, Member.Kind.WITNESS);
         String next = new String(conf.withNode(pi).toBytes());

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class EngineConversionTest {
     private static final Member SELF = new Member(1, "node1", "10.0.0.1", 5410, true);
 
@@ -71,7 +72,6 @@ class EngineConversionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTakeTheTreeOfTheOthersIfItsJournalIsBehindTheCommonStart() throws Exception {
         conversion.carryOut(decision(Engine.NETTY, node.lastIndex() - 1), null);
 

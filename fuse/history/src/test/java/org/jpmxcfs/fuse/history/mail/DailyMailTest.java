@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each mail is a new {@link DailyMail}, as after a restart or on another node. */
+@Tag("slow")
 class DailyMailTest {
     private static final String GUEST = "nodes/node1/qemu-server/103.conf";
 
@@ -104,7 +105,6 @@ class DailyMailTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFoldTheRepeatsOfAScriptAndKeepWhatOthersDid() throws IOException {
         try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
             story.at(Instant.now().minus(Duration.ofHours(3)))

@@ -16,12 +16,14 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The undo of some settings of a change. */
+@Tag("slow")
 class ChosenSettingsTest {
     private static final String GUEST = "nodes/a/qemu-server/103.conf";
     private static final String DISK = "nas:103/vm-103-disk-1.raw";

@@ -16,6 +16,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which later changes depend on a change, and how they go with it. In a content, ~ ends a line. */
+@Tag("slow")
 class DependenceTest {
     private static final String GUEST = "nodes/a/qemu-server/103.conf";
     private static final String FIREWALL = "firewall/cluster.fw";

@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An edit by hand moves no data, so undo and restore take back a disk's line. */
+@Tag("slow")
 class DiskEditTest {
     private static final String VM = "nodes/a/qemu-server/103.conf";
     private static final String CT = "nodes/a/lxc/104.conf";

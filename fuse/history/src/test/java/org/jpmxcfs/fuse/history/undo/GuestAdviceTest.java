@@ -13,12 +13,14 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of a refusal fit the present state, and act only on what the change made. */
+@Tag("slow")
 class GuestAdviceTest {
     private static final String VM = "nodes/a/qemu-server/103.conf";
     private static final String OTHER = "nodes/a/qemu-server/104.conf";

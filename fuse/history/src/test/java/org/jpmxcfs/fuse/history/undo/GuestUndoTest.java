@@ -15,12 +15,14 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an undo and a restoration know about guests. */
+@Tag("slow")
 class GuestUndoTest {
     private static final String ON_A = "nodes/a/qemu-server/103.conf";
     private static final String ON_B = "nodes/b/qemu-server/103.conf";

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The reverse of an edit by hand is an edit of the file, unless the edit has had effects. */
+@Tag("slow")
 class HandEditTest {
 
     private static final String VM = "nodes/a/qemu-server/103.conf";
@@ -94,7 +95,6 @@ class HandEditTest {
                     ^                      | unused1: fast:vm-103-disk-2~
                     unused0.*\\n           | ''
                     """)
-    @Tag("slow")
     void shouldBringTheFileBackAsItWas(String pattern, String replacement) throws IOException {
         answer(STOPPED);
         String edited = ORIGINAL.replaceFirst(pattern, replacement.replace('~', '\n'));
@@ -306,7 +306,6 @@ class HandEditTest {
         "exit 0, true",
         "echo hotplug problem; exit 2, false"
     })
-    @Tag("slow")
     void shouldWriteWhatTheApiCannotExpress(String answer, boolean isWritten) throws IOException {
         long typo = bench.edit(VM, "memroy: 512\n" + ORIGINAL);
         bench.answerByScript(

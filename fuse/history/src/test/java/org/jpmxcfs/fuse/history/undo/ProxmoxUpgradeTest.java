@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** History and undo across the upgrade from Proxmox VE 8.4 to 9.2. ~ ends a line. */
+@Tag("slow")
 class ProxmoxUpgradeTest {
     private static final String STORAGES = "storage.cfg";
     private static final String JOBS = "jobs.cfg";
@@ -177,7 +178,6 @@ class ProxmoxUpgradeTest {
                 JOBS + ";" + NIGHT + POLICY + ";" + NIGHT + "; job night; the notification policy",
                 GROUPS + "; group: near~ nodes a~; ''; ha-group near; HA groups"
             })
-    @Tag("slow")
     void shouldBringBackWhatIsRetiredOnlyByForce(
             String path, String before, String after, String object, String retired)
             throws IOException {

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A selection goes on without the change that Proxmox rejects. The script for {@code pvesh} cannot
  * write this tree, so it answers all other requests in a way that makes the undo write the file.
  */
+@Tag("slow")
 class RejectedSelectionTest {
 
     private static final String ISO = "ide2: nas:iso/old.iso,media=cdrom\n";
@@ -124,7 +125,6 @@ class RejectedSelectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    @Tag("slow")
     void shouldBringBackAReplacedGuestAsTheSameOne(String node) throws IOException {
         long storage =
                 bench.save(

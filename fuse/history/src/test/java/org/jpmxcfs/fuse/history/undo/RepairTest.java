@@ -13,12 +13,14 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an undo brings back works again, or the undo says that it does not. ~ ends a line. */
+@Tag("slow")
 class RepairTest {
 
     private static final String GUEST = "nodes/a/qemu-server/103.conf";

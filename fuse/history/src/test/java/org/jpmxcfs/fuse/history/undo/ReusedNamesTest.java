@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Undos that bring back the name of an object in another file. In a content, ~ ends a line. */
+@Tag("slow")
 class ReusedNamesTest {
     private static final String GUEST = "nodes/a/qemu-server/103.conf";
     private static final String VNETS = "sdn/vnets.cfg";
@@ -51,7 +52,6 @@ class ReusedNamesTest {
                     mapping/usb.cfg | old | acl:1:/mapping/usb/old:ben@pve:PVEAdmin: | '' | usb-mapping old
                     domains.cfg | ldap: old | user:joe@old:1:0:::::: | '' | realm old
                     """)
-    @Tag("slow")
     void shouldNeverGiveRightsOnALaterObject(
             String file, String definition, String before, String after, String name)
             throws IOException {
@@ -79,7 +79,6 @@ class ReusedNamesTest {
                     virtual-guest/cpu-models.conf | cpu-model: old | nodes/a/qemu-server/103.conf \
                         | cpu: custom-old | cpu: host | cpu-model old
                     """)
-    @Tag("slow")
     void shouldUseALaterObjectOnlyIfForced(
             String file, String definition, String path, String before, String after, String name)
             throws IOException {

@@ -21,10 +21,12 @@ import org.jpmxcfs.transport.pki.Authority;
 import org.jpmxcfs.transport.pki.Pem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The undo of all changes of a token, as after a run of Terraform. */
+@Tag("slow")
 class SelectionUndoTest {
     private static final String TOKEN = "ci@pve!tf";
     private static final String GUEST = "nodes/a/qemu-server/103.conf";

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Undo and restore leave the files that Proxmox keeps up to date, known or not. */
+@Tag("slow")
 class StateUndoTest {
     private static final String GUEST = "nodes/a/qemu-server/100.conf";
     private static final String UNKNOWN = "ha/leases";
@@ -98,7 +99,6 @@ class StateUndoTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pvecm", "openssl"})
-    @Tag("slow")
     void shouldUndoAMistakeWithACertificateButNotItsRenewal(String renewer) throws IOException {
         bench.save(by(renewer), CA, "first\n");
         bench.save("datacenter.cfg", "keyboard: fr\n");

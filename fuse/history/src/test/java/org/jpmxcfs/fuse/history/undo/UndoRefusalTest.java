@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Undos that would give a wrong result, and what they say instead. */
+@Tag("slow")
 class UndoRefusalTest {
     private static final String GUEST = "nodes/a/qemu-server/103.conf";
     private static final String OTHER = "nodes/a/qemu-server/104.conf";
@@ -89,7 +90,6 @@ class UndoRefusalTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldJudgeAllGuestsOfALargeChange() throws IOException {
         long start = bench.save(GUEST, "scsi0: " + DISK + ",size=1G\n");
         long large =
@@ -228,7 +228,6 @@ class UndoRefusalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n[PENDING]\n"})
-    @Tag("slow")
     void shouldNotReactivateAMacAddressOfASnapshotThatAnotherGuestUses(String section)
             throws IOException {
         String card = "net0: virtio=BC:24:11:00:00:01\n";
@@ -246,7 +245,6 @@ class UndoRefusalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "vnet: old\n\n"})
-    @Tag("slow")
     void shouldNotRemoveAVnetThatAGuestIsConnectedTo(String others) throws IOException {
         bench.files().makeDirectory("sdn");
         if (!others.isEmpty()) {
@@ -263,7 +261,6 @@ class UndoRefusalTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"12 2 - 3", "12 2 32 3", "213 23 2 24"})
-    @Tag("slow")
     void shouldNotTakeANewRuleForTheEditedNeighbourOfOneThatReturns(String versions)
             throws IOException {
         assertContains("was set again", bench.refusal(saveRules(versions).get(1)));
@@ -271,7 +268,6 @@ class UndoRefusalTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"12 2 3, 13", "12 2 - 2 3, 13", "213 23 3 43, 413"})
-    @Tag("slow")
     void shouldReturnARuleWhosePlaceIsCertain(String versions, String result) throws IOException {
         bench.undo(saveRules(versions).get(1));
 
@@ -365,7 +361,6 @@ class UndoRefusalTest {
                 "ha/resources.cfg | vm: 103~\tstate started | ''",
                 "firewall/103.fw | [OPTIONS]~enable: 0 | [OPTIONS]~enable: 1"
             })
-    @Tag("slow")
     void shouldNotTakeTheNextGuestWithAnIdForTheOneThatWasMeant(
             String path, String before, String after) throws IOException {
         bench.save(OTHER, "name: other\n");
@@ -394,7 +389,6 @@ class UndoRefusalTest {
                     role:Own:VM.Audit: | acl:1:/:ben@pve:Own: | '' | role Own
                     pool:web:::: | acl:1:/pool/web:ben@pve:Administrator: | '' | pool web
                     """)
-    @Tag("slow")
     void shouldNotGiveOldRightsToWhatHasReusedAName(
             String object, String before, String after, String name) throws IOException {
         String with = USERS + object + "\n";
@@ -465,7 +459,6 @@ class UndoRefusalTest {
                     GUEST | cores: 1~~[PENDING]~cipassword: made-up | cores: 1 | vm 103 | cipassword
                     GUEST | cipassword: made-up~cores: 1~~[PENDING]~delete: cipassword | cores: 1 | vm 103 | cipassword
                     """)
-    @Tag("slow")
     void shouldNameASecretThatWentWithSomethingElse(
             String file, String before, String after, String owner, String setting)
             throws IOException {

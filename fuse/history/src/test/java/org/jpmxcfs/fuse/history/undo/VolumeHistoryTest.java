@@ -10,12 +10,14 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An undo follows a volume through later changes and into other guests. */
+@Tag("slow")
 class VolumeHistoryTest {
     private static final String DB = "nodes/a/qemu-server/103.conf";
     private static final String WEB = "nodes/a/qemu-server/104.conf";

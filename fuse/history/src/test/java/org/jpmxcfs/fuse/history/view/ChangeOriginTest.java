@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who wrote a difference decides what it means. */
+@Tag("slow")
 class ChangeOriginTest {
     private static final String GUEST = ClusterStory.vm("node1", 100);
     private static final String PLAIN = "cores: 1\nscsi0: nas:vm-100-disk-0,size=8G\n";
@@ -92,7 +93,6 @@ class ChangeOriginTest {
                 "8G|80G|scsi0 resized 8G -> 80G|scsi0 size 8G -> 80G",
                 "8G|8G;parent: s1;vmgenid: 2|rolled back to snapshot s1|vmgenid set to 2"
             })
-    @Tag("slow")
     void shouldCallAnOperationByAnotherProgramAnEdit(
             String part, String replacement, String operation, String edit) throws IOException {
         String edited = WHOLE.replace(part.replace(';', '\n'), replacement.replace(';', '\n'));

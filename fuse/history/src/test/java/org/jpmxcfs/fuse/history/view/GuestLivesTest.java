@@ -25,10 +25,12 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which guests are the same: the table of docs/internals/history.md. */
+@Tag("slow")
 class GuestLivesTest {
     private static final String PATH = vm("node1", 200);
     private static final String CARD = "net0: virtio=BC:24:11:00:02:00\n";

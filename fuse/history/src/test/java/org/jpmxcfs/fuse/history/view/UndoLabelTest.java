@@ -18,10 +18,12 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A change is "undo of" another only where the command or the tab has said so. */
+@Tag("slow")
 class UndoLabelTest {
     private static final String USERS = "user.cfg";
     private static final String BOB = "user:bob@pve:1:0::::::\n";

@@ -14,10 +14,12 @@ import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class UndoNoteTest {
     private static final Author UNDO = new Author(0, 0, 7, "jpmxcfs", "root", "undo 5");
     private static final String VM = ClusterStory.vm("a", 100);

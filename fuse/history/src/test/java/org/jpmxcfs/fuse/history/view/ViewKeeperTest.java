@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The view of a running node, and what may happen to its file and its journal. */
+@Tag("slow")
 class ViewKeeperTest {
     private static final String DB = vm("node1", 103);
     private static final String CREATED = "vm 103: created on node1";
@@ -99,7 +100,6 @@ class ViewKeeperTest {
 
     /** A reader that sees no progress builds a view of its own. */
     @Test
-    @Tag("slow")
     void shouldReportProgressWhileARoundTakesLongerThanAnAnswer() throws IOException {
         keeper.close();
         keeper = newKeeper();
@@ -113,7 +113,6 @@ class ViewKeeperTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRebuildAfterARedactionWithoutAReaderOrAChange() throws IOException {
         keeper.close();
         keeper = newKeeper();
@@ -130,7 +129,6 @@ class ViewKeeperTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldBuildTheViewAgainAfterItWasDeleted() throws IOException {
         FileTree.delete(story.data.view().getParent());
         story.later(VIM).edit(DB, "512", "1024");
@@ -224,7 +222,6 @@ class ViewKeeperTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldMissNothingIfTheFollowerGetsTooFarAhead() throws IOException {
         Tree shared = subscribe();
         String large = "#" + "x".repeat(1_000_000) + "\n";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The checks that read only what has changed find the same as one of the whole tree. */
+@Tag("slow")
 class IncrementalCheckTest {
     private static final String GUEST = "nodes/a/qemu-server/100.conf";
 
@@ -61,7 +62,6 @@ class IncrementalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFindWhatAFullCheckFindsAfterEachRandomChange() throws Exception {
         RandomConfig config = new RandomConfig(TestSeed.random());
         TreeCheck follower = new TreeCheck(node::tree, "a");
@@ -108,7 +108,6 @@ class IncrementalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepASnapshotAndItsSourceApart() throws IOException {
         TreeCheck follower = new TreeCheck(node::tree, "a");
         save(GUEST, "scsi0: gone:vm-100-disk-0\n");
@@ -125,7 +124,6 @@ class IncrementalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldCountTheFindingsOfAFileBeyondItsLimit() throws IOException {
         save(GUEST, "y\n".repeat(500_000) + "cores: 1\ncores: 2\n");
         String ids =

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ClaimLedgerTest {
     private ReportingNodes cluster;
     private Node one;
@@ -159,7 +160,6 @@ class ClaimLedgerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLimitTheRateOfLargeReportsAndSendTheLastOne() throws Exception {
         // given a full report
         Location file = Location.of("busy.cfg");
@@ -237,7 +237,6 @@ class ClaimLedgerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepItsClaimsAcrossARestartAndPublishThemAgainIfTheyAreLost() throws Exception {
         // given
         StatusEntries entries = new StatusEntries("node1", () -> 0);

@@ -20,9 +20,11 @@ import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.tree.TreeDifference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class GapTest {
     private static final String GUEST = "nodes/node1/qemu-server/100.conf";
     private static final String MOVED = "nodes/node2/qemu-server/100.conf";

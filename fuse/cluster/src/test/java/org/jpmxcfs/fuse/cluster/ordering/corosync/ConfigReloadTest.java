@@ -19,10 +19,12 @@ import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.cpg.CorosyncCallException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Time is that of the scheduler: nothing in here waits. */
+@Tag("slow")
 class ConfigReloadTest {
     private static final int TRY_AGAIN = 6;
     private static final int INVALID_PARAM = 7;

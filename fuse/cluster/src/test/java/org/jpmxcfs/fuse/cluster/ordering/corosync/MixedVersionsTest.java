@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Groups in which the same change has other effects on some members. */
+@Tag("slow")
 class MixedVersionsTest {
     private static final int ROUNDS = Integer.getInteger("corosync.rounds", 30);
     private static final List<String> DIRECTORIES = List.of("a", "b", "a/x", "b/x");
@@ -48,7 +49,6 @@ class MixedVersionsTest {
     /** The layout has a letter for each node, from the lowest: j for jpmxcfs, p for pmxcfs. */
     @ParameterizedTest
     @CsvSource({"OLD, jp", "OLD, pjj", "OLD, jjpp", "NEW, jp", "NEW, pjj", "NEW, jjpp", "NEW, jjj"})
-    @Tag("slow")
     void shouldConvergeAndKeepEveryAcknowledgedChange(Rules rules, String layout) throws Exception {
         start(rules, layout);
 
@@ -68,7 +68,6 @@ class MixedVersionsTest {
 
     @ParameterizedTest
     @CsvSource({"NEW, jp, true", "NEW, pj, true", "OLD, jp, true", "OLD, pj, false"})
-    @Tag("slow")
     void shouldTakeTheLowestNodesResultOfARefusedRename(Rules rules, String layout, boolean isKept)
             throws Exception {
         start(rules, layout);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pull, apply and drift with the real git. */
+@Tag("slow")
 class PullAndApplyTest {
     private static final String FILE = "datacenter.cfg";
     private static final String LINES = "storage.cfg";
@@ -185,7 +186,6 @@ class PullAndApplyTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFollowEditsThatWereAppliedWithoutACommit() throws IOException {
         for (String text : List.of("xx\n", "yy\n", "de\n", "zz\n")) {
             clone.write(FILE, text);
@@ -358,7 +358,6 @@ class PullAndApplyTest {
 
     /** That version committed secrets, and noted applies in a reference of its own. */
     @Test
-    @Tag("slow")
     void shouldGoOnInACheckoutOfTheLastVersion() throws IOException {
         save(REALMS, "openid: a\n\tclient-key KeyA\n");
         clone.pullUnmasked(REALMS);
