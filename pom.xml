@@ -61,14 +61,19 @@
     <test.jvm.limits>-Xmx2g -Djunit.jupiter.execution.timeout.default=20m -Djunit.jupiter.execution.timeout.lifecycle.method.default=60m -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.limits>
     <!-- Tests are short: the second compiler and a collector with threads of its own would cost more than they save. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
-    <!-- The tags of the tests named *IT that run; all for none. `fuse/bin/jpmxcfs test` sets it to "short". -->
-    <it.groups/>
-    <!-- Tags of integration tests that run only when they are named. -->
-    <it.excluded>long</it.excluded>
-    <!-- Tags of unit tests that do not run. `fuse/bin/jpmxcfs test` sets it to "slow". -->
-    <test.excluded/>
-    <!-- JVMs for a module's unit tests. Slow tests often wait; without them, a third JVM's warm-up is a waste. -->
-    <test.forks>3</test.forks>
+
+    <!-- The quick tier of tests. The profiles "all" and "long" choose the other tiers: see CONTRIBUTING.md. -->
+    <!-- Tags of unit tests that do not run. -->
+    <test.excluded>slow</test.excluded>
+    <!-- Tags of the tests named *IT that run, or empty for all; and tags of those that do not run. -->
+    <it.groups>short</it.groups>
+    <it.excluded>long,timed</it.excluded>
+    <!-- Lowers the rounds of random tests. -->
+    <test.jvm.rounds>-Dsimulation.seeds=100</test.jvm.rounds>
+    <!-- JVMs for a module's unit tests, and for its tests named *IT. Processor time limits both. -->
+    <test.forks>2</test.forks>
+    <it.forks>4</it.forks>
+
     <!-- What a warning of the compiler does. -->
     <warnings.end>-Werror</warnings.end>
   </properties>
@@ -423,7 +428,7 @@
               <!-- Commands must not find a node that the user has mounted. -->
               <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
             </environmentVariables>
-            <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
+            <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short} ${test.jvm.rounds}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -431,6 +436,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
+            <forkCount>${it.forks}</forkCount>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excluded}</excludedGroups>
             <!-- Otherwise the reports only number the steps of a scenario. -->
@@ -534,14 +540,6 @@
                 </googleJavaFormat>
               </java>
             </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>process-sources</phase>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>
@@ -570,6 +568,76 @@
         </plugins>
       </build>
     </profile>
+    <!-- The tier of each submission: all tests but those tagged "long" or "timed", and the check of the format. -->
+    <profile>
+      <id>all</id>
+      <properties>
+        <test.excluded/>
+        <it.groups/>
+        <test.jvm.rounds/>
+        <!-- Slow tests often wait. -->
+        <test.forks>3</test.forks>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>process-sources</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The nightly tier: only the tests named *IT that are tagged "long". -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <it.groups>long</it.groups>
+        <it.excluded/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- A test that -Dtest or -Dit.test names runs whatever its tier is. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded/>
+        <test.jvm.rounds/>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-it</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.groups/>
+        <it.excluded/>
+      </properties>
+    </profile>
     <!-- Mutation testing of one package with its unit tests: see docs/internals/testing.md. -->
     <profile>
       <id>mutants</id>
@@ -578,6 +646,10 @@
           <name>mutants</name>
         </property>
       </activation>
+      <!-- PIT takes over Surefire's settings. -->
+      <properties>
+        <test.excluded/>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -165,7 +165,7 @@
             </goals>
             <configuration>
               <groups>computing</groups>
-              <argLine>${test.jvm.computing}</argLine>
+              <argLine>${test.jvm.computing} ${test.jvm.rounds}</argLine>
               <!-- Each uses all processors. -->
               <forkCount>1</forkCount>
             </configuration>
@@ -178,8 +178,6 @@
           <argLine>${test.jvm.computing}</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
-          <!-- Each waits for half of its time. -->
-          <forkCount>5</forkCount>
           <runOrder>alphabetical</runOrder>
           <!-- JMH starts JVMs with the class path of this one, which a manifest would hide. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>

@@ -30,28 +30,6 @@
 
   <build>
     <plugins>
-      <!-- The tests of the journal run again with the appender of ZFS and btrfs. -->
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>plain-appender</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/chronicle/*Test.java</include>
-              </includes>
-              <groups>!mapped</groups>
-              <reportNameSuffix>plain</reportNameSuffix>
-              <systemPropertyVariables>
-                <jpmxcfs.journal.plain>true</jpmxcfs.journal.plain>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- Tests of other modules draw random entries with this module's tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -82,6 +60,35 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <id>all</id>
+      <build>
+        <plugins>
+          <!-- The tests of the journal run again with the appender of ZFS and btrfs. -->
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>plain-appender</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/chronicle/*Test.java</include>
+                  </includes>
+                  <groups>!mapped</groups>
+                  <reportNameSuffix>plain</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <jpmxcfs.journal.plain>true</jpmxcfs.journal.plain>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

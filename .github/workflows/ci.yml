@@ -6,6 +6,9 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -86,9 +89,33 @@ jobs:
           name: benchmarks-debian-${{ matrix.debian }}
           path: target/benchmarks/
 
+  long:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || startsWith(github.ref, 'refs/tags/')
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: ["12", "13"] # Java 17 and 21
+    container:
+      image: debian:${{ matrix.debian }}
+      options: --init --privileged --volume /dev:/dev --volume /root/.cache # as for the job system
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run long
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: long-reports-debian-${{ matrix.debian }}
+          path: |
+            target/test.log
+            **/target/failsafe-reports/
+
   release:
     if: startsWith(github.ref, 'refs/tags/')
-    needs: [unit, system, benchmarks]
+    needs: [unit, system, benchmarks, long]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:

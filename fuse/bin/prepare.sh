@@ -227,10 +227,8 @@ maven_errors() {
     grep -m 12 '^\[ERROR\]' "$1" | grep -v -e 'Help 1' -e 'Re-run Maven' -e 'To see the full' -e '^\[ERROR\] *$' >&2 || true
 }
 
-# It ends before the work of Java's second compiler and of further threads for its memory would pay.
 run_maven() {
-    (cd "$root" && JAVA_HOME=$java_home MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC} \
-        mvn -B "$@" 2>&1 </dev/null)
+    (cd "$root" && JAVA_HOME=$java_home mvn -B "$@" 2>&1 </dev/null)
 }
 
 # Gives what root has written into the checkout of another user to that user, who could not build any more.
@@ -323,9 +321,10 @@ make_packages() {
 
 # --- the tests ----------------------------------------------------------------------------------
 
-# Reads the arguments of `test`: sets for_maven to those that Maven gets, and tests to the short or the whole suite.
+# Reads the arguments of `test`, and sets for_maven to those that Maven gets. Sets tests to "short" if the tools of the
+# quick tier are enough, else to "whole".
 choose_tests() {
-    local word last='' modules slow=(-Dtest.excluded=slow)
+    local word last='' modules unit=none integration=none
     tests=short
     # To Maven, fuse is only the parent of these.
     modules=$(IFS=, && set -- fuse/{app,base,cluster,daemon,history,mount,proxmox,system-tests} && echo "$*")
@@ -336,18 +335,16 @@ choose_tests() {
         fi
         last=$word
         case $word in
-            --all) tests=whole ;;
-            # Who names a test wants that one.
-            -Dit.test=*) tests=whole for_maven+=("$word" -Dit.excluded=) ;;
-            -Dtest=*) slow=() for_maven+=("$word") ;;
+            --all) tests=whole for_maven+=(-Pall) ;;
+            -Pall | -Plong) tests=whole for_maven+=("$word") ;;
+            -Dit.test=*) tests=whole integration=${word#*=} ;;
+            -Dtest=*) unit=${word#*=} ;;
             *) for_maven+=("$word") ;;
         esac
     done
-    # The tag of JUnit on each test that mounts and belongs to the short suite; a tenth of the simulated clusters.
-    [[ $tests == whole ]] || for_maven=(
-        -Dit.groups=short "${slow[@]}" -Dtest.forks=2 -Dsimulation.seeds=100 -D{spotless.check,cyclonedx}.skip
-        "${for_maven[@]}"
-    )
+    # Only the named tests run, in whichever module they are.
+    [[ $unit == none && $integration == none ]] ||
+        for_maven+=(-Dtest="$unit" -Dit.test="$integration" -D{surefire,failsafe}.failIfNoSpecifiedTests=false)
 }
 
 # Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it, and it
@@ -361,10 +358,13 @@ run_tests() {
         set -- -Dseed="$seed" "$@"
     fi
     mkdir -p "$root/target" && : >"$log"
-    [[ $tests == whole ]] || say "this is the short suite; 'fuse/bin/jpmxcfs test --all' runs the whole one"
+    [[ $tests == whole || $* == *-Dtest=* ]] || say "this is the quick tier; 'fuse/bin/jpmxcfs test --all' runs more"
     say "running the tests with Maven, Java $java_version and -Dseed=$seed; the whole output goes to $log"
-    run_maven verify --threads=2 --fail-at-end -Dmaven.test.failure.ignore=true "$@" | show_tests "$log" || status=$?
+    run_maven verify --fail-at-end -Dmaven.test.failure.ignore=true "$@" | show_tests "$log" || status=$?
     give_to_owner
+    if [[ $status == 0 && $* == *-Dtest=* ]] && ! grep -q '\] Running ' "$log"; then
+        die "no test has that name: give a class, or CLASS#METHOD, as -Dtest=NAME; if it ends with IT, as -Dit.test=NAME" 2
+    fi
     summarize_tests "$log" "$status" "$seed"
 }
 
@@ -387,9 +387,16 @@ list_skipped() {
         END { if (NR > 0) print "" }'
 }
 
+# Prints the twenty classes in the log $1 that took longest, with their seconds.
+list_slowest() {
+    sed -nE 's/.*Tests run: .* Time elapsed: ([0-9]+)[0-9.]* s .*-- in .*\.([^.]+)$/\1 \2/p' "$1" |
+        awk '$1 > 0 { sum[$2] += $1 } END { for (name in sum) printf "%6d s  %s\n", sum[name], name }' |
+        sort -k 1,1nr -k 3 | sed -n 1,20p
+}
+
 # Says how it ended; fails where a test failed, or where Maven did with the status $2. $3 is the seed.
 summarize_tests() {
-    local line skipped run=0 failed=0 names=() modules=
+    local line slowest skipped run=0 failed=0 names=() modules=
     while IFS= read -r line; do
         if [[ $line =~ Tests\ run:\ ([0-9]+),\ Failures:\ ([0-9]+),\ Errors:\ ([0-9]+),\ Skipped:\ ([0-9]+)$ ]]; then
             run=$((run + BASH_REMATCH[1] - BASH_REMATCH[4]))
@@ -400,6 +407,8 @@ summarize_tests() {
             modules+=", ${BASH_REMATCH[1]}"
         fi
     done <"$1"
+    slowest=$(list_slowest "$1")
+    [[ -z $slowest ]] || say "these classes took longest, beside other tests:"$'\n'"$slowest"
     skipped=$(list_skipped "$1")
     [[ -z $skipped ]] || say "skipped some or all tests of these classes:"$'\n'"$skipped"
     [[ -z $modules ]] || say "skipped these modules, since an earlier one failed: ${modules:2}"

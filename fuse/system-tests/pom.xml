@@ -94,8 +94,6 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
-          <!-- Six at a time: each mounts in a directory of its own, and mostly waits. -->
-          <forkCount>6</forkCount>
           <!-- The same order everywhere, which ends with tests that compute, not with those that wait. -->
           <runOrder>reversealphabetical</runOrder>
           <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->

@@ -19,8 +19,8 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
  * Runs benchmarks in a short form, so that a broken one is noticed at once; each prints its table.
  * The figures are too short to quote, and no limit hangs on them, but on ratios of costs that
  * should not grow with guests or nodes: bench/run takes the figures that count. README runs the
- * benchmark of a mount. {@link ShortNodesIT}, {@link ShortScaleIT} and {@link ShortWritesIT} run
- * beside these.
+ * benchmark of a mount. {@link ShortNodesIT}, {@link ShortScaleIT} and {@link ShortWritesIT} run in
+ * {@code .ci/run long}.
  */
 class ShortBenchmarksIT {
     /** The launcher shows lines with this word among those of all tests. */

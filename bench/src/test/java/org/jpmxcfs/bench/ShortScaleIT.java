@@ -9,6 +9,7 @@ import org.jpmxcfs.bench.mount.ScaleBenchmark;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -21,6 +22,7 @@ class ShortScaleIT {
     }
 
     @Test
+    @Tag("timed")
     void shouldCostNoMoreAmongTenTimesAsManyGuests() {
         int status =
                 new CommandLine(new ScaleBenchmark())
@@ -35,6 +37,7 @@ class ShortScaleIT {
     }
 
     @Test
+    @Tag("long")
     void shouldServeTheSameGuestsAfterEachRebuild() {
         int status =
                 new CommandLine(new RecoveryBenchmark())
@@ -48,6 +51,7 @@ class ShortScaleIT {
     }
 
     @Test
+    @Tag("long")
     void shouldMeasureEachCommand() {
         int status =
                 new CommandLine(new GrowthBenchmark())

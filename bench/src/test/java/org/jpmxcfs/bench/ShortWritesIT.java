@@ -6,9 +6,11 @@ import java.io.IOException;
 import org.jpmxcfs.bench.mount.WritesBenchmark;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.log.Prerequisites;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code bench/run writes} in a short form. */
+@Tag("long")
 class ShortWritesIT {
     @Test
     void shouldCountWhatReachesTheDisk() throws Exception {

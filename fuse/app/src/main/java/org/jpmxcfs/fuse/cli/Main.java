@@ -150,6 +150,8 @@ public final class Main implements CommandHost.Program {
                 "Run the tests, in a checkout of the sources only.",
                 "Without --all: the quick unit tests, and on real mounts a crash, a restore, a cluster of"
                         + " three and the commands of README.",
+                "-Plong runs the nightly tests instead. -Dtest=NAME or -Dit.test=NAME runs only that"
+                        + " test, and -Drepeat=N runs it N times.",
                 "Tests that lack root, /dev/fuse or a tool are skipped, and listed at the end."
             },
             footer = {"  fuse/bin/jpmxcfs test", "  fuse/bin/jpmxcfs test --all -pl log -am"})
@@ -157,8 +159,8 @@ public final class Main implements CommandHost.Program {
             @Option(
                             names = "--all",
                             description =
-                                    "Run the whole suite: also Corosync, booted systems, a browser, full"
-                                            + " disks, power cuts, benchmarks, long sweeps and the format.")
+                                    "Also run the slow tests: Corosync, booted systems, full disks, power"
+                                            + " cuts, simulations, the manual and the format.")
                     boolean isWhole,
             @Parameters(
                             paramLabel = "OPTION",

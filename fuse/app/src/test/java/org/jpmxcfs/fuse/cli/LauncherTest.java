@@ -583,15 +583,47 @@ class LauncherTest {
 
     @Test
     void shouldRunTheWholeSuiteOrANamedTestWhereItIsAsked() throws Exception {
-        assertEquals(
-                "short: -Dit.groups=short -Dtest.excluded=slow -Dtest.forks=2 -Dsimulation.seeds=100"
-                        + " -Dspotless.check.skip -Dcyclonedx.skip -pl log -am",
-                chosenTests("-pl log -am"));
-        assertEquals("whole: -pl log -am", chosenTests("-pl log --all -am"));
+        assertEquals("short: -pl log -am", chosenTests("-pl log -am"));
+        assertEquals("whole: -pl log -Pall -am", chosenTests("-pl log --all -am"));
+        assertEquals("whole: -Plong", chosenTests("-Plong"));
         assertTrue(chosenTests("-pl log,fuse -am").contains(" -pl log,fuse/app,fuse/base,"));
-        assertEquals("whole: -pl fuse/mount -am", chosenTests("-pl fuse/mount -am --all"));
-        assertEquals("whole: -Dit.test=MountIT -Dit.excluded=", chosenTests("-Dit.test=MountIT"));
-        assertFalse(chosenTests("-Dtest=OverloadTest").contains("slow"));
+        assertEquals("whole: -pl fuse/mount -am -Pall", chosenTests("-pl fuse/mount -am --all"));
+        assertTrue(
+                chosenTests("-Dit.test=MountIT")
+                        .startsWith("whole: -Dtest=none -Dit.test=MountIT "));
+        assertTrue(
+                chosenTests("-Dtest=OverloadTest")
+                        .startsWith("short: -Dtest=OverloadTest -Dit.test=none "));
+    }
+
+    @Test
+    void shouldFailIfNoTestHasTheGivenName() throws Exception {
+        String script =
+                "root=%s tests=short; run_maven() { echo '[INFO] BUILD SUCCESS'; };".formatted(dir)
+                        + " die() { echo \"$2: $1\"; exit; }; run_tests -Dtest=Typo";
+
+        String said = bash(script);
+
+        assertTrue(said.contains("\n2: no test has that name"), said);
+    }
+
+    @Test
+    void shouldListTheSlowestClassesFirst() throws Exception {
+        // given
+        String output =
+                """
+                [INFO] Tests run: 2, Skipped: 0, Time elapsed: 9.512 s -- in org.a.DriftTest
+                [INFO] Tests run: 1, Skipped: 0, Time elapsed: 0.204 s -- in org.a.PluralTest
+                [ERROR] Tests run: 3, Time elapsed: 104.1 s <<< FAILURE! -- in org.a.it.MountIT
+                [INFO] Tests run: 6, Failures: 1, Errors: 0, Skipped: 0
+                """;
+        Path log = Files.writeString(dir.resolve("test.log"), output);
+
+        // when
+        String slowest = bash("list_slowest " + log);
+
+        // then
+        assertEquals("104 s  MountIT\n     9 s  DriftTest", slowest);
     }
 
     private static String chosenTests(String arguments) throws Exception {

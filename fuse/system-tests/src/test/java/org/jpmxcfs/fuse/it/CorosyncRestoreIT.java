@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node of a cluster with Corosync is restored, and another one gets a new name. */
+@Tag("long")
 class CorosyncRestoreIT extends RestoredCluster {
     private static final String COROSYNC_CONF =
             """

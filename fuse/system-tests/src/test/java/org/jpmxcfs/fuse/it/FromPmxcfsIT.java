@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * stands for pmxcfs: it only shows who has {@code /etc/pve}.
  */
 @Timeout(3_600)
+@Tag("long")
 class FromPmxcfsIT {
     private static final Path SERVICE_PAGE = Path.of("../../docs/service.md");
     private static final Path NODES_PAGE = Path.of("../../docs/nodes.md");

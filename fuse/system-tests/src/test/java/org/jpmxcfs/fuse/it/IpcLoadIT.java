@@ -17,6 +17,7 @@ import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.ipc.qb.QbClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * the limit means the same on any machine. A pipe between threads of one core is faster than any
  * wake-up of another core, so it counts as no less than such a wake-up takes.
  */
+@Tag("timed")
 class IpcLoadIT {
     private static final int WARM_UP = 60_000;
     private static final int ROUNDS = 3;

@@ -10,9 +10,11 @@ import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The history process reads the largest tree within its heap. */
+@Tag("long")
 class LargeTreeIT {
     private static final int GUESTS = 100;
 

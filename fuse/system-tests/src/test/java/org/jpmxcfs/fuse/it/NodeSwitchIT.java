@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * same lock, and mounts a tmpfs. {@link ObserverServiceIT} has the original.
  */
 @Timeout(1_800)
+@Tag("long")
 class NodeSwitchIT {
     /** Each kill costs a start of the daemon; 1 tries every step. */
     private static final int STRIDE = Integer.getInteger("switch.stride", 3);

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * same steps, as those of Proxmox and debhelper.
  */
 @Timeout(1_800)
+@Tag("long")
 class ProxmoxUpdateIT {
 
     private static final String UNIT =

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An undo in the web UI of the service, in a booted system. A script stands in for pvesh. */
+@Tag("long")
 class WebUndoServiceIT {
     /** Like a hotplug, it changes a network device, which the unit's sandbox forbids. */
     private static final String INSTALL_PVESH =

@@ -18,9 +18,11 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Makes clusters on one machine, by the commands that the program advises, as printed. */
+@Tag("long")
 class FirstClusterIT {
     private Machines machines;
 
