@@ -588,12 +588,14 @@ class LauncherTest {
         assertEquals("whole: -Plong", chosenTests("-Plong"));
         assertTrue(chosenTests("-pl log,fuse -am").contains(" -pl log,fuse/app,fuse/base,"));
         assertEquals("whole: -pl fuse/mount -am -Pall", chosenTests("-pl fuse/mount -am --all"));
-        assertTrue(
-                chosenTests("-Dit.test=MountIT")
-                        .startsWith("whole: -Dtest=none -Dit.test=MountIT "));
-        assertTrue(
-                chosenTests("-Dtest=OverloadTest")
-                        .startsWith("short: -Dtest=OverloadTest -Dit.test=none "));
+        String inAnyModule =
+                " -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false";
+        assertEquals(
+                "whole: -Dtest=none -Dit.test=MountIT" + inAnyModule,
+                chosenTests("-Dit.test=MountIT"));
+        assertEquals(
+                "short: -Dtest=OverloadTest -Dit.test=none" + inAnyModule,
+                chosenTests("-Dtest=OverloadTest"));
     }
 
     @Test
