@@ -12,7 +12,8 @@ import org.jpmxcfs.fuse.testing.Until;
 
 /**
  * Gives the flushes of some disks a duration. The server is a process of its own: a process that is
- * killed while it waits for a disk that it serves itself would never end.
+ * killed while it waits for a disk that it serves itself would never end. The last process of a
+ * mount namespace waits for all its disks, so a shell outlives the server.
  */
 final class SlowDisks implements AutoCloseable {
     private final Writer commands;
@@ -23,6 +24,10 @@ final class SlowDisks implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(
                         List.of(
+                                "setsid",
+                                "sh",
+                                "-c",
+                                "\"$0\" \"$@\"; exit",
                                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                                 "-Xmx48m",
                                 "-XX:+UseSerialGC",
@@ -31,9 +36,11 @@ final class SlowDisks implements AutoCloseable {
                                 SlowDiskServer.class.getName(),
                                 mount.toString()));
         disks.forEach(disk -> command.add(disk.image().toString()));
-        Process server =
-                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        commands = server.outputWriter(StandardCharsets.UTF_8);
+        ProcessBuilder server =
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        // Without the variable and in a session of its own, it outlasts the clean-up of bench/run.
+        server.environment().remove("TMPDIR");
+        commands = server.start().outputWriter(StandardCharsets.UTF_8);
         Until.holds("the disks are served", () -> Files.exists(mount.resolve("1")));
         for (int i = 0; i < disks.size(); i++) {
             disks.get(i).remountFrom(mount.resolve(String.valueOf(i + 1)));
