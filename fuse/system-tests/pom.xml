@@ -101,8 +101,6 @@
             <LC_ALL>C.UTF-8</LC_ALL>
             <!-- Daemons are as short-lived as tests. This does not reach booted systems; SystemdIT has the default options. -->
             <JPMXCFS_JAVA_OPTS>${test.jvm.short} -XX:CompileThresholdScaling=2 -XX:ThreadPriorityPolicy=0</JPMXCFS_JAVA_OPTS>
-            <!-- Java resets the priority of its threads. At nice 10 they would starve beside the other tests. -->
-            <JPMXCFS_HISTORY_JAVA_OPTS>-XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=0 -XX:VMThreadPriority=0</JPMXCFS_HISTORY_JAVA_OPTS>
             <!-- A history process that no test asks would cost each daemon 2 s of processor time. -->
             <JPMXCFS_TEST_HISTORY_ON_REQUEST>true</JPMXCFS_TEST_HISTORY_ON_REQUEST>
             <!-- A busy machine may need it; only what hangs is ended. -->
