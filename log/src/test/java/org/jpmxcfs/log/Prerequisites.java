@@ -16,6 +16,7 @@ public final class Prerequisites {
     static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
     static final String NEEDS_ROOT = "needs root";
 
+    private static final int CAP_IPC_LOCK = 14;
     private static final int CAP_SYS_ADMIN = 21;
 
     private Prerequisites() {}
@@ -64,6 +65,12 @@ public final class Prerequisites {
     public static void requireSysAdmin() {
         requireRoot();
         require((capabilities() >> CAP_SYS_ADMIN & 1) == 1, "the capability CAP_SYS_ADMIN");
+    }
+
+    /** Requires the right to lock memory. Most containers deny it to root. */
+    public static void requireIpcLock() {
+        requireRoot();
+        require((capabilities() >> CAP_IPC_LOCK & 1) == 1, "the capability CAP_IPC_LOCK");
     }
 
     /** Requires all that a mount of FUSE needs. */

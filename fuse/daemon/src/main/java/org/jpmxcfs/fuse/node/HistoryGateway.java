@@ -15,7 +15,6 @@ import org.jpmxcfs.fuse.control.LinkRequests.Report;
 import org.jpmxcfs.fuse.control.LinkRequests.Role;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
-import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -90,11 +89,7 @@ final class HistoryGateway implements AutoCloseable {
     }
 
     private boolean hasWork(HistoryDemand demand, boolean isRunning) {
-        boolean hasWork = demand.look(isRunning || isAlwaysNeeded());
-        if (!hasWork) {
-            Libc.trimHeap(); // the node is at rest
-        }
-        return hasWork || isAlwaysNeeded();
+        return demand.look(isRunning || isAlwaysNeeded()) || isAlwaysNeeded();
     }
 
     private static Role role(NodeConfig config) {

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.machine.libc.ResidentMemory;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FileTree;
@@ -62,6 +63,7 @@ public final class Node extends NodePart implements Mounted {
     }
 
     private synchronized void start(ProgressListener progress) throws IOException {
+        ResidentMemory memory = started(lockMemory()); // first: clients wait for a restart
         if (config.mount().isPresent()) {
             mount = Optional.of(new NodeMount(config, config.mount().get(), this::note));
         }
@@ -108,10 +110,23 @@ public final class Node extends NodePart implements Mounted {
         started(storage.retention()).start();
         storage.beginAudit(engine);
         engine.follow();
+        memory.start();
         // A script may use the web UI at once. At a boot, Corosync must not wait for it.
         if (!ServiceNotice.isAwaited()) {
             services.awaitHistoryServices().ifPresent(notices::add); // it is logged already
         }
+    }
+
+    /** No call waits for an observer, so it may be swapped out. */
+    private ResidentMemory lockMemory() {
+        if (config.observed().isPresent()) {
+            return ResidentMemory.unlocked();
+        }
+        ResidentMemory memory = ResidentMemory.lockedIfPrivileged();
+        if (!memory.isLocked() && ServiceNotice.isAwaited()) {
+            LOG.info("the daemon lacks CAP_IPC_LOCK, so calls may wait when the host swaps");
+        }
+        return memory;
     }
 
     /** Runs under the lock, for a data directory that this start has created. */

@@ -247,6 +247,7 @@ public final class BootedSystem implements AutoCloseable {
                                 "--boot",
                                 "--register=no",
                                 "--keep-unit",
+                                "--capability=CAP_IPC_LOCK",
                                 network,
                                 "--bind=/dev/fuse",
                                 "--bind-ro=" + shared + ":/shared")

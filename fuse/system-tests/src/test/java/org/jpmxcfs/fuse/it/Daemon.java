@@ -52,6 +52,7 @@ public final class Daemon implements AutoCloseable {
     private final Map<String, String> environment = new HashMap<>();
     private final List<String> options = new ArrayList<>();
     private Path program = launcher();
+    private List<String> wrapper = List.of();
     private boolean isService;
     private Process foreground;
 
@@ -108,6 +109,15 @@ public final class Daemon implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Lets each start in the foreground have Java's options of the launcher, and be the end of this
+     * command line, which may give it a mount namespace.
+     */
+    public void startThrough(List<String> wrapper) {
+        this.wrapper = wrapper;
+        environment.put("JPMXCFS_JAVA_OPTS", System.getenv().getOrDefault("JPMXCFS_JAVA_OPTS", ""));
+    }
+
     /** Runs the program of another launcher, such as that of a released version. */
     void use(Path otherLauncher) {
         program = otherLauncher;
@@ -158,7 +168,8 @@ public final class Daemon implements AutoCloseable {
 
     /** Where it mounts, or a path below it. */
     public Path mount(String... names) {
-        return Path.of(mount.toString(), names);
+        String namespace = wrapper.isEmpty() ? "" : "/proc/" + foreground.pid() + "/root";
+        return Path.of(namespace + mount, names);
     }
 
     /** Its data directory, or a path below it. */
@@ -233,6 +244,7 @@ public final class Daemon implements AutoCloseable {
         if (isService) {
             command.add(entering.size(), SERVICE_START.toString());
         }
+        command.addAll(0, wrapper);
         ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectOutput(foregroundOut.toFile())

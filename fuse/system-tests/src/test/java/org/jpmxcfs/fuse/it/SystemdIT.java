@@ -76,6 +76,8 @@ class SystemdIT {
         write("/etc/pve/probe", "served");
         assertEquals("served\n", run("cat", "/etc/pve/probe").out());
         assertTrue(run("cat", "/proc/net/unix").out().contains("@pve2"));
+        String locked = run("grep", "VmLck", "/proc/" + mainProcess() + "/status").out();
+        assertTrue(locked.matches("VmLck:\\s+[1-9]\\d* kB\n"), locked);
         String mounted = run("journalctl", "-u", UNIT, "-p", "6..6", "-o", "cat").out();
         assertTrue(mounted.contains("/etc/pve: mounted"), mounted);
         assertEquals("", run("journalctl", "-u", UNIT, "-p", "3", "-o", "cat", "-q").out());

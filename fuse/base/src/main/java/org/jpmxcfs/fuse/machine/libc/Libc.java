@@ -116,6 +116,14 @@ public final class Libc {
 
         int malloc_trim(long keptBytes);
 
+        int mlockall(int flags);
+
+        int munlock(long address, long bytes);
+
+        int getrlimit(int resource, long[] limits);
+
+        int setrlimit(int resource, long[] limits);
+
         int getpid();
 
         int tgkill(int process, int thread, int signal);
@@ -295,11 +303,6 @@ public final class Libc {
         }
         FUNCTIONS.close(descriptor);
         return peer[0] > 0 ? OptionalInt.of(peer[0]) : OptionalInt.empty();
-    }
-
-    /** Returns freed native memory to the system, such as the 10 MiB of Java's compiler. */
-    public static void trimHeap() {
-        FUNCTIONS.malloc_trim(0);
     }
 
     /** The id of the calling thread, for {@link #awaitEnd}. */

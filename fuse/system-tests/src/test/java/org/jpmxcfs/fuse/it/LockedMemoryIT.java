@@ -1,0 +1,103 @@
+package org.jpmxcfs.fuse.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a host that is short of memory can take from a daemon, as the kernel reports it. */
+class LockedMemoryIT {
+    private static final int LARGE_FILES = 40;
+
+    /** A mapping of a process; {@code header} has its permissions and its file. */
+    private record Mapping(String header, long residentKib, boolean isLocked) {
+        boolean isOfProgram() {
+            return header.matches(".* r..p .*") && !header.matches(".*\\[v.*");
+        }
+    }
+
+    @AutoClose private Daemon daemon;
+
+    @BeforeEach
+    void create() throws IOException {
+        Prerequisites.requireIpcLock();
+        daemon = Daemon.of(LockedMemoryIT.class);
+    }
+
+    @Test
+    void shouldLockItsCodeAndAGrownHeapButNeitherJournalNorHistoryProcess() throws IOException {
+        daemon.startInForeground();
+        ProcessHandle process = daemon.process();
+        Until.holds("an unlocked journal", () -> lockedKibOfJournal(process) == 0);
+
+        for (int i = 0; i < LARGE_FILES; i++) {
+            Files.write(daemon.mount("file" + i), new byte[1 << 20]);
+        }
+
+        Until.holds( // not while it trims its memory
+                "a locked program",
+                () ->
+                        mappingsOf(process).stream()
+                                .filter(Mapping::isOfProgram)
+                                .allMatch(Mapping::isLocked));
+        long journalMib = lockedKibOfJournal(process) >> 10;
+        assertTrue(journalMib < LARGE_FILES / 2, journalMib + " MiB of the journal are locked");
+        assertEquals(List.of(), lockedMappingsOf(daemon.historyProcess()));
+    }
+
+    @Test
+    void shouldServeUnlockedAndKeepItsLimitsWithoutThePrivilege() throws IOException {
+        daemon.startThrough(List.of("setpriv", "--bounding-set=-ipc_lock", "--inh-caps=-ipc_lock"));
+        daemon.startInForeground();
+
+        Files.writeString(daemon.mount("file"), "content");
+
+        assertEquals("content", Files.readString(daemon.mount("file")));
+        assertEquals(List.of(), lockedMappingsOf(daemon.process()));
+        assertEquals(lockLimitOf(ProcessHandle.current()), lockLimitOf(daemon.process()));
+    }
+
+    private static long lockedKibOfJournal(ProcessHandle process) throws IOException {
+        return lockedMappingsOf(process).stream()
+                .filter(mapping -> mapping.header().contains("/journal/"))
+                .mapToLong(Mapping::residentKib)
+                .sum();
+    }
+
+    private static List<Mapping> lockedMappingsOf(ProcessHandle process) throws IOException {
+        return mappingsOf(process).stream().filter(Mapping::isLocked).toList();
+    }
+
+    private static List<Mapping> mappingsOf(ProcessHandle process) throws IOException {
+        List<Mapping> mappings = new ArrayList<>();
+        String header = "";
+        long residentKib = 0;
+        for (String line : linesOf(process, "smaps")) {
+            if (line.matches("[0-9a-f]+-.*")) {
+                header = line;
+            } else if (line.startsWith("Rss:")) {
+                residentKib = Long.parseLong(line.replaceAll("\\D", ""));
+            } else if (line.startsWith("VmFlags:")) {
+                mappings.add(new Mapping(header, residentKib, line.contains(" lo ")));
+            }
+        }
+        return mappings;
+    }
+
+    private static List<String> lockLimitOf(ProcessHandle process) throws IOException {
+        return linesOf(process, "limits").stream().filter(line -> line.contains("locked")).toList();
+    }
+
+    private static List<String> linesOf(ProcessHandle process, String file) throws IOException {
+        return Files.readAllLines(Path.of("/proc", String.valueOf(process.pid()), file));
+    }
+}
