@@ -3,6 +3,7 @@
 #
 # What would be in /tmp has a directory of its own, TMPDIR, by which all processes that were started are known, also
 # those in the background. What they mount, and their networks, are in a namespace that ends with the last of them.
+# For any other change of the machine, a program first appends a command that undoes it to the file $TMPDIR/undo.
 TMPDIR=$(mktemp -d --tmpdir jpmxcfs-bench.XXXXXX)
 export TMPDIR
 
@@ -21,6 +22,7 @@ clear_up() {
         fi
         sleep 0.1
     done 2>/dev/null
+    [[ ! -e $TMPDIR/undo ]] || tac "$TMPDIR/undo" | sh 2>/dev/null || true
     rm -rf --one-file-system "$TMPDIR"
 }
 

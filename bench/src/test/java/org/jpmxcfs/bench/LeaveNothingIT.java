@@ -24,6 +24,10 @@ class LeaveNothingIT {
             mkdir "$TMPDIR/data" "$TMPDIR/mount"
             touch "$TMPDIR/data/file"
             ! [[ $EUID == 0 ]] || mount -t tmpfs none "$TMPDIR/mount" || true
+            echo "rmdir $TMPDIR.outer" >>"$TMPDIR/undo"
+            echo "rmdir $TMPDIR.outer/never-made" >>"$TMPDIR/undo"
+            echo "rmdir $TMPDIR.outer/inner" >>"$TMPDIR/undo"
+            mkdir -p "$TMPDIR.outer/inner"
             setsid sleep 600 >/dev/null 2>&1 &
             echo "$TMPDIR"
             echo $!
@@ -53,6 +57,7 @@ class LeaveNothingIT {
         // then
         assertEquals(status, run.waitFor());
         assertFalse(Files.exists(directory), () -> directory + " is left");
+        assertFalse(Files.exists(Path.of(directory + ".outer")), "a change is not undone");
         assertFalse(RunningProcess.isThere(daemon), "the daemon runs on");
         assertFalse(Files.readString(Path.of("/proc/self/mounts")).contains("" + directory));
     }

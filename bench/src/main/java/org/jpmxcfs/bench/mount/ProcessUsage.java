@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Processor time and resident memory of processes, from {@code /proc}. */
-final class ProcessUsage {
+public final class ProcessUsage {
     private static final long TICK_MILLIS = 10;
 
     /** Indexes in {@code stat}, counted from the field after the name. */
@@ -47,7 +47,7 @@ final class ProcessUsage {
     }
 
     /** The resident memory; 0 if the process has ended. */
-    static long residentMebibytes(long pid) {
+    public static long residentMebibytes(long pid) {
         return mebibytes(pid, "VmRSS:");
     }
 

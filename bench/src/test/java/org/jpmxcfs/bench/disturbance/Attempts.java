@@ -73,6 +73,7 @@ final class Attempts {
         if (node.interruptions() != interruptions) {
             return refusal.isEmpty();
         }
+        node.noteCall(tookMillis);
         if (failures > 0) {
             String late = "waited " + limitMillis / 1_000 + " s or more";
             seen.failed(node, name + ": " + refusal.orElse(late), failures);

@@ -4,12 +4,16 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -18,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jpmxcfs.bench.disturbance.BusyHostComparison.Target;
 import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.corosync.PeerDaemon;
 import org.jpmxcfs.fuse.testing.Checkout;
@@ -38,6 +43,7 @@ import picocli.CommandLine.Option;
             "Each fourth seed has five nodes and loses two of them, for about 90 s.",
             "JPMXCFS_PEER names the program of pmxcfs, whose nodes get the same sequences.",
             "With --operator, a seed is three changes of the members or accidents, without pmxcfs.",
+            "With --guests, one node of three is a busy hypervisor, and there are no seeds.",
             "The exit status is 1 if a guarantee was broken, or if pmxcfs did better."
         },
         mixinStandardHelpOptions = true,
@@ -46,7 +52,8 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  JPMXCFS_PEER=/usr/bin/pmxcfs bench/run disturbances --seeds=100",
             "  bench/run disturbances --seed=17 --only=3,4 --json",
-            "  bench/run disturbances --operator --seeds=20"
+            "  bench/run disturbances --operator --seeds=20",
+            "  bench/run disturbances --guests=swap,all --on=leader"
         })
 public final class DisturbanceBenchmark implements Callable<Integer> {
     /** The programs that are compared. */
@@ -83,8 +90,10 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     @Option(names = "--seeds", description = "How many seeds (default: ${DEFAULT-VALUE}).")
     private int seedCount = 10;
 
-    @Option(names = "--seconds", description = "Length of a seed (default: ${DEFAULT-VALUE}).")
-    private int seconds = 60;
+    @Option(
+            names = "--seconds",
+            description = "Length of a seed (default: 60), or of a load of guests (default: 120).")
+    private Optional<Integer> givenSeconds = Optional.empty();
 
     @Option(
             names = "--only",
@@ -96,6 +105,23 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     @Option(names = "--operator", description = "Run an operator in place of the disturbances.")
     private boolean hasOperator;
 
+    @Option(
+            names = "--guests",
+            arity = "0..1",
+            fallbackValue = "swap,cache,fragments,processors,all",
+            split = ",",
+            paramLabel = "LOAD",
+            description = "Run these loads of guests (default: ${FALLBACK-VALUE}).")
+    private List<BusyHost.Load> loads = new ArrayList<>();
+
+    @Option(
+            names = "--on",
+            split = ",",
+            paramLabel = "NODE",
+            description =
+                    "The node with the guests: leader, follower or corosync (default: each in turn).")
+    private List<Target> targets = List.of(Target.LEADER, Target.FOLLOWER, Target.COROSYNC);
+
     @Option(names = "--no-shrink", description = "Do not search for the shortest sequence.")
     private boolean skipsShrinking;
 
@@ -104,11 +130,32 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
 
     /** Runs the benchmark as its own program. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new DisturbanceBenchmark()).execute(args));
+        CommandLine command = new CommandLine(new DisturbanceBenchmark());
+        System.exit(command.setCaseInsensitiveEnumValuesAllowed(true).execute(args));
     }
 
     @Override
     public Integer call() throws Exception {
+        return loads.isEmpty() ? runSeeds() : runLoads();
+    }
+
+    private int runLoads() throws Exception {
+        BusyHostComparison comparison =
+                new BusyHostComparison(
+                        threads, Duration.ofSeconds(givenSeconds.orElse(120)), this::print);
+        Set<Target> all = EnumSet.copyOf(targets);
+        if (PeerDaemon.isNamed()) {
+            all.add(Target.PMXCFS);
+        }
+        print("| " + BusyHostComparison.HEADING + " |");
+        for (Target target : all) {
+            comparison.run(target, loads);
+        }
+        printJson(comparison.results());
+        return comparison.hasShortfall() ? 1 : 0;
+    }
+
+    private int runSeeds() throws Exception {
         List<SeedResult> results = new ArrayList<>();
         print("| seed | program | " + ClientReport.HEADING + " |");
         try {
@@ -127,9 +174,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
                             .reduce(ClientReport.NONE, ClientReport::plus);
             print("| all | " + program + " | " + total.cells() + " |");
         }
-        if (isJson) {
-            System.out.println(JsonMapper.builder().build().writeValueAsString(results));
-        }
+        printJson(results);
         return results.stream().allMatch(result -> result.shortfalls().isEmpty()) ? 0 : 1;
     }
 
@@ -152,6 +197,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     }
 
     private SeedResult runSeed(long seed) throws Exception {
+        int seconds = givenSeconds.orElse(60);
         DisturbanceSequence whole =
                 DisturbanceSequence.of(seed, TimeUnit.SECONDS.toMillis(seconds));
         DisturbanceSequence sequence = only.isEmpty() ? whole : whole.only(only);
@@ -253,6 +299,12 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
 
     private void print(String line) {
         (isJson ? System.err : System.out).println(line);
+    }
+
+    private void printJson(List<? extends Record> results) throws IOException {
+        if (isJson) {
+            System.out.println(JsonMapper.builder().build().writeValueAsString(results));
+        }
     }
 
     private static String join(List<Integer> numbers) {

@@ -64,11 +64,20 @@ final class DisturbedCluster implements AutoCloseable {
     }
 
     static DisturbedCluster ofPmxcfs(int nodeCount) throws IOException {
+        return onCorosync(nodeCount, 0);
+    }
+
+    /** Nodes of jpmxcfs with Corosync as their engine. */
+    static DisturbedCluster ofCorosync(int nodeCount) throws IOException {
+        return onCorosync(nodeCount, nodeCount);
+    }
+
+    private static DisturbedCluster onCorosync(int nodeCount, int ownCount) throws IOException {
         MixedCluster peers =
                 MixedCluster.of(
                         DisturbanceBenchmark.class,
                         nodeCount,
-                        0,
+                        ownCount,
                         CorosyncLan.Transport.KNET_PROXMOX_TOKEN);
         if (!isRealTime(peers.processes(1).get(1))) {
             peers.close();
@@ -78,7 +87,7 @@ final class DisturbedCluster implements AutoCloseable {
         List<DisturbedNode> nodes = new ArrayList<>();
         for (int id = 1; id <= nodeCount; id++) {
             peers.nodes().get(id - 1).stop();
-            nodes.add(new PmxcfsMember(peers, id));
+            nodes.add(new CorosyncMember(peers, id));
         }
         return new DisturbedCluster(peers::close, Optional.empty(), nodes);
     }
@@ -138,6 +147,11 @@ final class DisturbedCluster implements AutoCloseable {
         }
 
         @Override
+        void startThrough(List<String> wrapper) {
+            member.daemon().startThrough(wrapper);
+        }
+
+        @Override
         void stopDaemon() throws Exception {
             member.stop();
         }
@@ -148,13 +162,13 @@ final class DisturbedCluster implements AutoCloseable {
         }
     }
 
-    private static final class PmxcfsMember extends DisturbedNode {
+    private static final class CorosyncMember extends DisturbedNode {
         private static final String NODE_ID = "runtime.votequorum.this_node_id";
 
         private final MixedCluster peers;
         private final GroupNode daemon;
 
-        PmxcfsMember(MixedCluster peers, int id) throws IOException {
+        CorosyncMember(MixedCluster peers, int id) throws IOException {
             super(
                     peers.lan().host(id),
                     LoopDisk.under(peers.lan().root(id).resolve("data"), DISK_BYTES));
@@ -181,6 +195,11 @@ final class DisturbedCluster implements AutoCloseable {
                 Until.holds("Corosync answers", () -> corosync.value(NODE_ID).isPresent());
             }
             daemon.start();
+        }
+
+        @Override
+        void startThrough(List<String> wrapper) {
+            daemon.startThrough(wrapper);
         }
 
         @Override

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.it.cluster.Lan;
 import org.jpmxcfs.fuse.it.cluster.Member;
@@ -17,6 +18,7 @@ abstract class DisturbedNode {
     private final LoopDisk disk;
     private final AtomicInteger daemonEnds = new AtomicInteger();
     private final AtomicInteger pauses = new AtomicInteger();
+    private final AtomicLong longestCallMillis = new AtomicLong();
     private volatile boolean isUp;
     private volatile long bootNanos = System.nanoTime();
 
@@ -34,6 +36,9 @@ abstract class DisturbedNode {
 
     /** Starts what does not run, and returns when the mount answers. */
     abstract void startDaemon() throws IOException;
+
+    /** From now on the daemon runs with its default options, as the end of this command line. */
+    abstract void startThrough(List<String> wrapper);
 
     abstract void stopDaemon() throws Exception;
 
@@ -68,6 +73,15 @@ abstract class DisturbedNode {
     /** When the node last came back from its loss. Nothing is expected of it before that. */
     final long bootNanos() {
         return bootNanos;
+    }
+
+    final void noteCall(long millis) {
+        longestCallMillis.accumulateAndGet(millis, Math::max);
+    }
+
+    /** The duration of the longest call of a client since this was last asked. */
+    final long takeLongestCallMillis() {
+        return longestCallMillis.getAndSet(0);
     }
 
     /** Reads the quorum flag as Proxmox does. */

@@ -50,6 +50,17 @@ final class DisturbedRun {
                 sequence.healthyMajority());
     }
 
+    /** The same for a task that disturbs the cluster in its own way. */
+    ClientReport during(Callable<Void> task)
+            throws IOException, InterruptedException, ExecutionException {
+        return run(
+                seen -> {
+                    await(submit(List.of(task)));
+                    return true;
+                },
+                Set.of());
+    }
+
     /** The same for an operator. No watchdog may expire, since a node counts from its boot. */
     ClientReport operate(List<OperatorStep> steps)
             throws IOException, InterruptedException, ExecutionException {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
@@ -67,6 +68,11 @@ public final class CorosyncNode implements GroupNode {
     public void start() throws IOException {
         launch();
         daemon.awaitMounted();
+    }
+
+    @Override
+    public void startThrough(List<String> wrapper) {
+        daemon.startThrough(wrapper);
     }
 
     /** Starts it without the others; returns when its mount answers. */

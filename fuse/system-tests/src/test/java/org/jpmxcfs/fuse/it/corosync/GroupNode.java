@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.it.corosync;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jpmxcfs.fuse.testing.Until;
 
 /** A node whose daemon takes part in a Corosync cluster, whosever program that is. */
@@ -17,6 +18,9 @@ public interface GroupNode extends AutoCloseable {
 
     /** Starts the daemon; returns when its mount answers. */
     void start() throws IOException;
+
+    /** See {@link org.jpmxcfs.fuse.it.Daemon#startThrough}. */
+    void startThrough(List<String> wrapper);
 
     /** Stops the daemon in good order. */
     void stop() throws IOException;

@@ -27,6 +27,7 @@ public final class PeerDaemon implements GroupNode {
     private final Path root;
     private final Path nowhere;
     private volatile Path mount; // nowhere unless it is served: below it is that of this machine
+    private List<String> wrapper = List.of();
     private Process process;
 
     /**
@@ -74,7 +75,8 @@ public final class PeerDaemon implements GroupNode {
         for (String point : List.of("/etc/pve", "/var/lib/pve-cluster", "/var/lib/rrdcached")) {
             Files.createDirectories(Path.of(point));
         }
-        List<String> command = new ArrayList<>(host.entering());
+        List<String> command = new ArrayList<>(wrapper);
+        command.addAll(host.entering());
         command.addAll(
                 List.of("unshare", "--mount", "--uts", "--propagation", "private", "sh", "-c"));
         command.add(script());
@@ -86,6 +88,11 @@ public final class PeerDaemon implements GroupNode {
         Path served = Path.of("/proc/" + process.pid() + "/root/etc/pve");
         Until.holds("the peer serves: " + output(), () -> Files.exists(served.resolve(".members")));
         mount = served;
+    }
+
+    @Override
+    public void startThrough(List<String> wrapper) {
+        this.wrapper = wrapper;
     }
 
     @Override

@@ -1,0 +1,127 @@
+/*
+ * What guests do to their host. Each load prints a line once it has begun, and lasts until it is killed.
+ *
+ *   guests memory MIB        writes to this much memory, again and again
+ *   guests cache MIB FILE    reads a sparse file of this size through the page cache, again and again
+ *   guests processors        runs eight busy processes for each processor
+ *   guests fragments         leaves half of the available memory free, but no huge page of it
+ */
+#define _GNU_SOURCE
+#include <err.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+enum { PROCESSES_FOR_EACH = 8, REST_MICROS = 500000, RUN_PAGES = 4, PIN_EVERY_PAGES = 128, PIPE_BYTES = 1 << 20 };
+
+static const size_t HUGE_PAGE_BYTES = 2 << 20;
+static const size_t RESERVE_BYTES = 1 << 30; /* for the other processes, while all the rest is taken */
+static size_t page_bytes;
+
+static void announce(void) {
+    puts("begun");
+    fflush(stdout);
+}
+
+static char *map(size_t bytes, int protection, int flags, int file) {
+    char *start = mmap(NULL, bytes, protection, flags | MAP_NORESERVE, file, 0);
+    if (start == MAP_FAILED) err(1, "mmap");
+    return start;
+}
+
+static char *map_memory(size_t bytes, int advice) {
+    char *start = map(bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1);
+    madvise(start, bytes, advice); /* fails only on a kernel without huge pages */
+    return start;
+}
+
+static void write_each(volatile char *start, size_t bytes, size_t step) {
+    for (size_t at = 0; at < bytes; at += step) start[at] = 1;
+}
+
+static void use_memory(size_t bytes) {
+    char *start = map_memory(bytes, MADV_NOHUGEPAGE);
+    for (announce();; usleep(REST_MICROS)) write_each(start, bytes, page_bytes);
+}
+
+static void use_cache(size_t bytes, const char *path) {
+    int file = open(path, O_RDWR | O_CREAT, 0600);
+    if (file < 0 || unlink(path) != 0 || ftruncate(file, (off_t)bytes) != 0) err(1, "%s", path);
+    volatile char *start = map(bytes, PROT_READ, MAP_SHARED, file);
+    for (announce();; usleep(REST_MICROS)) {
+        for (size_t at = 0; at < bytes; at += page_bytes) (void)start[at];
+    }
+}
+
+static void use_processors(void) {
+    long count = PROCESSES_FOR_EACH * sysconf(_SC_NPROCESSORS_ONLN);
+    pid_t parent = getpid();
+    for (long i = 0; i < count; i++) {
+        pid_t child = fork();
+        if (child < 0) err(1, "fork");
+        if (child == 0) {
+            prctl(PR_SET_PDEATHSIG, SIGKILL);
+            if (getppid() != parent) exit(0);
+            for (;;) continue;
+        }
+    }
+}
+
+static size_t available_bytes(void) {
+    FILE *info = fopen("/proc/meminfo", "r");
+    char line[128];
+    size_t kib;
+    while (info != NULL && fgets(line, sizeof line, info) != NULL) {
+        if (sscanf(line, "MemAvailable: %zu", &kib) == 1) return kib << 10;
+    }
+    errx(1, "/proc/meminfo does not have the available memory");
+}
+
+/* The kernel cannot move a page that a pipe refers to, as it cannot move the cache of ZFS. */
+static void pin(char *page) {
+    static int ends[2];
+    static size_t free_slots;
+    if (free_slots == 0) {
+        if (pipe(ends) != 0 || fcntl(ends[1], F_SETPIPE_SZ, PIPE_BYTES) < 0) err(1, "pipe");
+        free_slots = PIPE_BYTES / page_bytes;
+    }
+    if (vmsplice(ends[1], &(struct iovec){page, page_bytes}, 1, 0) < 0) err(1, "vmsplice");
+    free_slots--;
+}
+
+static void fragment_memory(void) {
+    size_t available = available_bytes(), run = RUN_PAGES * page_bytes;
+    if (available < 2 * RESERVE_BYTES) errx(1, "less than 2 GiB of memory are available");
+    size_t bytes = (available - RESERVE_BYTES) / HUGE_PAGE_BYTES * HUGE_PAGE_BYTES;
+    char *start = map_memory(bytes, MADV_NOHUGEPAGE);
+    write_each(start, bytes, page_bytes);
+    for (size_t at = 0; at < bytes; at += PIN_EVERY_PAGES * page_bytes) pin(start + at);
+    for (size_t at = run; at < bytes; at += 2 * run) madvise(start + at, run, MADV_DONTNEED);
+    /* The reserve still has huge pages. */
+    write_each(map_memory(2 * RESERVE_BYTES, MADV_HUGEPAGE), 2 * RESERVE_BYTES, HUGE_PAGE_BYTES);
+}
+
+int main(int count, char **words) {
+    page_bytes = (size_t)sysconf(_SC_PAGESIZE);
+    FILE *score = fopen("/proc/self/oom_score_adj", "w"); /* without memory, the kernel kills this process first */
+    if (score == NULL || fputs("1000", score) < 0 || fclose(score) != 0) err(1, "oom_score_adj");
+    if (count == 3 && strcmp(words[1], "memory") == 0) {
+        use_memory(strtoul(words[2], NULL, 10) << 20);
+    } else if (count == 4 && strcmp(words[1], "cache") == 0) {
+        use_cache(strtoul(words[2], NULL, 10) << 20, words[3]);
+    } else if (count == 2 && strcmp(words[1], "processors") == 0) {
+        use_processors();
+    } else if (count == 2 && strcmp(words[1], "fragments") == 0) {
+        fragment_memory();
+    } else {
+        errx(2, "usage: guests memory MIB | cache MIB FILE | processors | fragments");
+    }
+    announce();
+    pause();
+}
