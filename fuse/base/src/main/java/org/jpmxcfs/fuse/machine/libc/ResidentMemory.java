@@ -24,6 +24,7 @@ public final class ResidentMemory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ResidentMemory.class);
 
     private static final long RELEASE_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SMALL_HEAP_BYTES = 48 << 20;
     private static final Path MAPPINGS = Path.of("/proc/self/maps");
 
     private static final int RLIMIT_MEMLOCK = 8;
@@ -78,6 +79,10 @@ public final class ResidentMemory implements AutoCloseable {
 
     /** Releases what the start of the daemon has left, and from then on what becomes unused. */
     public void start() {
+        Runtime java = Runtime.getRuntime();
+        if (java.totalMemory() - java.freeMemory() > SMALL_HEAP_BYTES) {
+            System.gc(); // after a large replay; a quiet daemon might not collect for days
+        }
         task.start();
     }
 
