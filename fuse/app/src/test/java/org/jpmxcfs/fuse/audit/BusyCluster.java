@@ -217,9 +217,10 @@ final class BusyCluster implements AutoCloseable {
         return password;
     }
 
-    /** Saves another version of the file that still has the password. */
-    void editBeside(String password) {
-        save(1, VIM, STORAGES, "dir: s%d\n\tpath /%s\n".formatted(random.nextInt(999), password));
+    /** As a worker of Proxmox serves a request: it logs the request, and saves a file. */
+    void serve(String request, String path, String text) {
+        log("pvedaemon", request);
+        save(1, WORKER.workingFor("ann@pve", request), path, text);
     }
 
     void replacePassword(String password) {
@@ -380,7 +381,7 @@ final class BusyCluster implements AutoCloseable {
         // Without a random ID and the present time, so that both nodes of a comparison agree.
         return new Redaction(
                 found.format(),
-                "r" + ++redactionCount,
+                "r" + ++redactionCount + (nodeName.equals("n1") ? "" : nodeName),
                 found.path(),
                 found.user(),
                 found.node(),

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Found;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Sought;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.TestSeed;
@@ -60,6 +62,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A password enters by each way that text has, and a redaction leaves it nowhere. */
 class RedactedCopiesTest {
@@ -185,10 +189,7 @@ class RedactedCopiesTest {
         editNotes("none");
 
         // when
-        try (OpenPast past = OpenPast.of(node.data())) {
-            Sought lines = SoughtLines.linesOf(past, GUEST, index);
-            carryOut(search(lines).redaction());
-        }
+        carryOut(searchLinesOf(index));
 
         // then
         assertEquals(Set.of(), filesWithMarker());
@@ -199,8 +200,9 @@ class RedactedCopiesTest {
     void shouldRemoveARequestThatTheRedactionDoesNotName() throws Exception {
         // given
         editNotes(MARKER);
+        long index = node.lastIndex();
         editNotes("none");
-        Redaction found = search(Sought.text(MARKER)).redaction();
+        Redaction found = searchLinesOf(index);
 
         // when
         carryOut(withTexts(found, List.of()));
@@ -216,6 +218,7 @@ class RedactedCopiesTest {
         String request = "update VM 100: -description " + MARKER;
         long first = node.lastIndex() + 1;
         node.write(GUEST, "#" + MARKER + "\n");
+        long index = node.lastIndex();
         Author reported = worker().workingFor("alice@pve", Disclosure.HARMLESS.ofRequest(request));
         LateAuthor late =
                 new LateAuthor(first, node.lastIndex(), 0, reported, LateAuthor.Source.REPORT);
@@ -223,7 +226,7 @@ class RedactedCopiesTest {
         node.write(GUEST, "cores: 1\n");
         long now = System.currentTimeMillis() / 1_000;
         LogLine shared = new LogLine(1, 0, now, 6, reported.pid(), "b", "alice@pve", "", request);
-        new Redactions(node.files()).add(search(Sought.text(MARKER)).redaction());
+        new Redactions(node.files()).add(searchLinesOf(index));
 
         try (AuditTrail trail = trail()) {
             // when
@@ -254,6 +257,60 @@ class RedactedCopiesTest {
         // then
         assertEquals(Set.of(), filesWithMarker());
         assertIntact();
+    }
+
+    @Test
+    void shouldMaskOnlyTheLinesWithThePasswordAmongThoseThatLookAlike() throws Exception {
+        // given
+        Author worker = worker();
+        for (String notes : List.of("Winter2025", MARKER, "Winter2026")) {
+            log(worker, "update VM 100: -description " + notes);
+        }
+
+        // when
+        carryOut(search(Sought.text(MARKER)).redaction());
+
+        // then
+        assertEquals(
+                List.of("Winter2026", "<********>", "Winter2025"),
+                node.materializer.tree().clusterLog().newest(3).stream()
+                        .map(line -> line.text().substring(line.text().lastIndexOf(' ') + 1))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReadNoTextInALogLineThatAnOlderVersionNames(boolean hasSearched) throws Exception {
+        // given two lines that fit the place, and the file of another guest
+        String neighbour = "update VM 100: -net0 virtio,bridge=vmbr0";
+        node.write("other.conf", "net0: virtio,bridge=vmbr0\n");
+        node.write("other.conf", "cores: 1\n");
+        Author worker = worker();
+        log(worker, neighbour);
+        long seconds = node.journal.entry(node.lastIndex(), null).timeSeconds();
+        log(worker, "update VM 100: -description x " + MARKER);
+        String place =
+                "{\"holder\":%d,\"version\":-1,\"timeSeconds\":%d,\"size\":40,\"offset\":30,\"length\":10}"
+                        .formatted(worker.pid(), seconds);
+        ObjectNode request = StatusJson.tree(search(Sought.text(MARKER)).redaction());
+        request.put("node", "b").putArray("places").add(new ObjectMapper().readTree(place));
+        request.findParents("spared").forEach(text -> ((ObjectNode) text).remove("spared"));
+        Redaction pending = StatusJson.read(request, Redaction.class);
+        if (hasSearched) {
+            ObjectNode wrong = StatusJson.tree(search(Sought.text("idge=vmbr0")).redaction());
+            wrong.put("id", pending.id()).set("places", request.get("places"));
+            UUID name = UUID.nameUUIDFromBytes(Names.toBytes(pending.id()));
+            Path audit = Files.createDirectories(dataDir.resolve("journal/.audit"));
+            Files.write(audit.resolve("redaction-" + name), StatusJson.bytes(wrong));
+        }
+
+        // when
+        carryOut(pending);
+
+        // then
+        assertEquals(Set.of(), filesWithMarker());
+        assertTrue(entries().contains(neighbour));
+        assertTrue(entries().contains("net0: virtio,bridge=vmbr0\n"));
     }
 
     @Test
@@ -362,6 +419,12 @@ class RedactedCopiesTest {
     private Found search(Sought sought) throws IOException {
         try (OpenPast past = OpenPast.of(node.data())) {
             return RedactionSearch.of(past, GUEST, sought, "anna", "a", ProgressListener.NONE);
+        }
+    }
+
+    private Redaction searchLinesOf(long index) throws IOException {
+        try (OpenPast past = OpenPast.of(node.data())) {
+            return search(SoughtLines.linesOf(past, GUEST, index)).redaction();
         }
     }
 

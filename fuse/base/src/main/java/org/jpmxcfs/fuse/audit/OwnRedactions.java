@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import org.jpmxcfs.fuse.audit.Redaction.Place;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -45,10 +47,14 @@ public final class OwnRedactions {
     Redaction of(Redaction request, ProgressListener progress) throws IOException {
         if (!pending.containsKey(request.id())) {
             Path file = fileOf(request);
-            Redaction known =
+            Optional<Redaction> stored =
                     Files.exists(file)
-                            ? StatusJson.findIn(file, Redaction.class).orElse(request)
-                            : request;
+                            ? StatusJson.findIn(file, Redaction.class)
+                            : Optional.empty();
+            // A search that has read the text in a log line may have found another text.
+            Redaction known =
+                    stored.filter(found -> found.places().stream().allMatch(Place::isInFile))
+                            .orElse(request);
             Redaction own = complete(known, progress);
             if (!own.equals(known)) {
                 DurableFiles.replace(file, StatusJson.bytes(own), FileTree.OWNER_FILE);
@@ -67,7 +73,7 @@ public final class OwnRedactions {
         } catch (StoreException | UserException e) {
             LossNote.report(
                     data,
-                    "the redaction of %s has removed only what %s found, as this node's history cannot be searched: %s"
+                    "the redaction of %s has removed only what %s found, as the search of this node's history has failed: %s"
                             .formatted(known.path(), known.node(), FailureText.of(e)),
                     Instant.now());
             return known;

@@ -23,9 +23,10 @@ import org.jpmxcfs.materializer.history.AtomicWrites;
  * @param fromVersion version of the tree with the first of the contents
  * @param toVersion version of the tree in which the last one was replaced
  * @param files versions of the file with one of the contents
- * @param texts requests and log lines that lose their ends, beside the requests of the writes; null
- *     if an older version made it, which removes contents only
- * @param places where other nodes can read the text in their own histories, before they remove it
+ * @param texts requests and log lines that lose their ends; null if an older version made it, which
+ *     removes contents only
+ * @param places where other nodes can read the text in their own histories, before they remove it.
+ *     Without any, they cannot tell which requests hold it, and mask those of all the writes.
  */
 public record Redaction(
         int format,
@@ -55,16 +56,25 @@ public record Redaction(
     }
 
     /**
-     * Where the text is in a version of a file or in a line of the cluster log. All fields must
-     * match, since a wrong text would remove other history.
+     * Where the text is in a version of a file. All fields must match, since a wrong text would
+     * remove other history.
      *
-     * @param holder the inode of the file, or the process that has logged the line
-     * @param version that of the file; {@link #LINE} for a line
-     * @param size of the whole content or message
+     * @param holder the inode of the file
+     * @param size of the whole content
+     * @param urlEncoded whether the text is what results from decoding the part
      */
     public record Place(
-            long holder, long version, long timeSeconds, int size, int offset, int length) {
-        public static final long LINE = -1;
+            long holder,
+            long version,
+            long timeSeconds,
+            int size,
+            int offset,
+            int length,
+            boolean urlEncoded) {
+        /** Older versions also name places in log lines, which may fit several lines. */
+        boolean isInFile() {
+            return version >= 0;
+        }
     }
 
     /** This redaction, and all that a search of another history has found for it. */
@@ -86,7 +96,7 @@ public record Redaction(
                 union(writes, found.writes),
                 union(files, found.files),
                 texts == null ? null : union(texts, found.texts),
-                places);
+                places.stream().filter(Place::isInFile).toList());
     }
 
     private static <T> List<T> union(List<T> first, List<T> second) {

@@ -273,8 +273,8 @@ final class RedactionRun {
     }
 
     /**
-     * Notes an entry with a content, or a digest of a tree that had one. The request behind a
-     * content is noted, too: in a Corosync cluster, only its own node has all of it.
+     * Notes an entry with a content, or a digest of a tree that had one. Unless the text can be
+     * sought, the request behind a content is noted, too: only its own node may have all of it.
      */
     private void findContent(Entry entry) {
         boolean hasContent = redaction.isIn(entry);
@@ -282,6 +282,7 @@ final class RedactionRun {
             ofContents.add(entry.index());
         }
         if (redaction.texts() != null
+                && redaction.places().isEmpty()
                 && (hasContent || LateAuthor.of(entry).filter(this::namesContent).isPresent())) {
             String request = entry.by().apiRequest();
             texts.add(

@@ -2,10 +2,13 @@ package org.jpmxcfs.fuse.audit;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
@@ -29,6 +32,7 @@ public final class TextRemoval {
     private static final int ANY_LENGTH = 0;
 
     private final Map<Integer, List<Text>> byProcess = new LinkedHashMap<>();
+    private final Set<Integer> added = new HashSet<>(); // checksums of whole texts; never stored
 
     /**
      * Identifies a request or log line without a trace of what it loses.
@@ -37,13 +41,31 @@ public final class TextRemoval {
      * @param length up to the limit of a request; 0 if only its beginning is known
      * @param keptLength characters that stay
      * @param checksum of those; too short to give a secret away
+     * @param spared checksums of whole texts that fit this description, too, and stay
      */
-    public record Text(int pid, long timeMillis, int length, int keptLength, int checksum) {
+    public record Text(
+            int pid,
+            long timeMillis,
+            int length,
+            int keptLength,
+            int checksum,
+            List<Integer> spared) {
+        public Text {
+            spared = spared == null ? List.of() : List.copyOf(spared);
+        }
+
         private boolean matches(long millis, String text) {
             return Math.abs(millis - timeMillis) <= APART_MILLIS_MAX
                     && (length == ANY_LENGTH || length == lengthOf(text))
                     && keptLength < text.length()
-                    && checksum == checksumOf(text, keptLength);
+                    && checksum == checksumOf(text, keptLength)
+                    && !spared.contains(checksumOf(text));
+        }
+
+        private Text sparing(String text) {
+            List<Integer> all =
+                    Stream.concat(spared.stream(), Stream.of(checksumOf(text))).toList();
+            return new Text(pid, timeMillis, length, keptLength, checksum, all);
         }
     }
 
@@ -60,7 +82,17 @@ public final class TextRemoval {
         if (text.length() - kept >= RemovedText.LENGTH_MIN) {
             int length = isMaskedFrom(kept, text) ? ANY_LENGTH : lengthOf(text);
             long minute = timeMillis - Math.floorMod(timeMillis, TimeUnit.MINUTES.toMillis(1));
-            add(new Text(pid, minute, length, kept, checksumOf(text, kept)));
+            add(new Text(pid, minute, length, kept, checksumOf(text, kept), List.of()));
+            added.add(checksumOf(text));
+        }
+    }
+
+    /** Lets a text stay that only looks like an added one. Call it after all have been added. */
+    public void spare(int pid, long timeMillis, String text) {
+        List<Text> ofProcess = byProcess.get(pid);
+        if (ofProcess != null && !added.contains(checksumOf(text))) {
+            ofProcess.replaceAll(
+                    known -> known.matches(timeMillis, text) ? known.sparing(text) : known);
         }
     }
 
@@ -131,6 +163,11 @@ public final class TextRemoval {
 
     private static int lengthOf(String text) {
         return Math.min(text.length(), Limits.API_TEXT_BYTES_MAX);
+    }
+
+    /** Equal for a log line and for the request that is cut off at its limit. */
+    private static int checksumOf(String text) {
+        return checksumOf(text, lengthOf(text));
     }
 
     private static int checksumOf(String text, int length) {

@@ -241,9 +241,16 @@ public final class HistoryRedactCommand extends PrintingCommand {
                         found.copies().stream().map(Names::toText).toList(),
                         found.holders().stream().map(Names::toText).toList(),
                         found.names().stream().map(Names::toText).toList());
+        List<String> repeatOn =
+                List.of(
+                        found.redaction().places().isEmpty()
+                                ? "each node that has a part of the history which this node lacks"
+                                : "each node whose history has a gap at the listed versions",
+                        "each node with an older jpmxcfs, after its upgrade");
         if (json.isWanted()) {
             ObjectNode facts = StatusJson.tree(answer);
             elsewhere.forEach(facts.putArray("notReached")::add);
+            repeatOn.forEach(facts.putArray("repeatOn")::add);
             out.println(facts);
             return;
         }
@@ -267,7 +274,8 @@ public final class HistoryRedactCommand extends PrintingCommand {
                 mount.isObserved()
                         ? "Other observers of this cluster do the same."
                         : "The other nodes do the same as soon as they are up.");
-        out.println("A node with an older jpmxcfs may keep it until its upgrade.");
+        out.println("Some nodes cannot find all of it by themselves. Repeat the command on:");
+        repeatOn.forEach(nodes -> out.println("  " + nodes));
         out.println("Change the password. These are out of reach, and may still have it:");
         elsewhere.forEach(place -> out.println("  " + place));
         if (!ofPmxcfs.isEmpty()) {

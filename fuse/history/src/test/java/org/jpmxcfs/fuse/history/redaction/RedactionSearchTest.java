@@ -318,6 +318,29 @@ class RedactionSearchTest {
     }
 
     @Test
+    void shouldAddNoWriteToARequestThatLooksLikeALaterOne() throws Exception {
+        // given a request, and two writes that the asked node has not seen
+        replace(FILE, "hunter2");
+        replace(FILE, "a");
+        Redaction request = searchText().redaction();
+        create("copy", "hunter2");
+        append(write("copy", 0, "public!"));
+
+        // when
+        UserException refusal =
+                assertThrows(
+                        UserException.class,
+                        () ->
+                                RedactionSearch.complete(
+                                        request,
+                                        new DataDirectory(dataDir),
+                                        ProgressListener.NONE));
+
+        // then
+        assertTrue(refusal.getMessage().contains("cannot be told apart"), refusal::getMessage);
+    }
+
+    @Test
     void shouldRefuseANumberThatIsNoChangeOfTheFile() throws IOException {
         long own = replace(FILE, "first");
         long other = replace("other.cfg", "text");

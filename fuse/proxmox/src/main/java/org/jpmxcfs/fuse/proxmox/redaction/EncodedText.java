@@ -22,11 +22,15 @@ final class EncodedText {
     /** The Base64 of a shorter text would be found by chance. */
     private static final int BASE64_BYTES_MIN = 6;
 
+    private static final Pattern PERCENT = Pattern.compile("%(\\p{XDigit}{2})");
+
+    private final String text;
     private final String plainPart; // is in every form but Base64, and faster to find
     private final Pattern escaped;
     private final List<String> base64 = new ArrayList<>();
 
     EncodedText(String text) {
+        this.text = text;
         plainPart =
                 Stream.of(text.split("[^A-Za-z0-9]", -1))
                         .max(Comparator.comparingInt(String::length))
@@ -88,11 +92,22 @@ final class EncodedText {
         return first;
     }
 
-    /** The part of a content that spells it, unless that is Base64. */
-    Optional<MatchResult> spellingIn(String content) {
+    /** The first part of a content that is this text once it is {@link #urlDecoded}. */
+    Optional<MatchResult> urlEncodedIn(String content) {
         return content.contains(plainPart)
-                ? escaped.matcher(content).results().findFirst()
+                ? escaped.matcher(content)
+                        .results()
+                        .filter(part -> urlDecoded(part.group()).equals(text))
+                        .findFirst()
                 : Optional.empty();
+    }
+
+    static String urlDecoded(String encoded) {
+        return PERCENT.matcher(encoded)
+                .replaceAll(
+                        code ->
+                                Matcher.quoteReplacement(
+                                        Character.toString(Integer.parseInt(code.group(1), 16))));
     }
 
     boolean isIn(String content) {

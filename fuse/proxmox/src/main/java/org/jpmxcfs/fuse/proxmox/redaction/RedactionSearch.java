@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -193,7 +194,7 @@ public final class RedactionSearch {
         for (String holder : search.holders) {
             search.requireOther(holder);
         }
-        return search.found(user, node);
+        return search.found(user, node, progress);
     }
 
     /**
@@ -216,8 +217,12 @@ public final class RedactionSearch {
                     new RedactionSearch(timeline, path, Set.of(path), new Sought(texts, false, 0));
             search.requested.addAll(request.files());
             search.replay(progress);
-            search.selectTexts();
-            return request.with(search.redaction(request.user(), request.node()));
+            search.selectTexts(/* withAllRequests= */ false, progress);
+            Redaction found = search.redaction(request.user(), request.node());
+            if (!texts.isEmpty()) {
+                search.requireDistinct(found, progress);
+            }
+            return request.with(found);
         }
     }
 
@@ -266,7 +271,6 @@ public final class RedactionSearch {
         List<LogLine> lines = new ArrayList<>(tree.clusterLog().newest(ClusterLog.LINES_MAX));
         Collections.reverse(lines);
         lines.forEach(texts::look);
-        places.ifPresent(all -> lines.forEach(all::add));
         baseLines.addAll(lines);
     }
 
@@ -284,9 +288,13 @@ public final class RedactionSearch {
         }
     }
 
-    private Found found(String user, String node) throws IOException {
-        selectTexts();
-        listTexts();
+    private Found found(String user, String node, ProgressListener progress) throws IOException {
+        // Without a place, each node masks the requests of all the writes.
+        selectTexts(places.map(TextPlaces::all).orElse(List.of()).isEmpty(), progress);
+        baseLines.forEach(texts::list);
+        if (!texts.texts().isEmpty()) {
+            forEachEntry(texts::list, progress);
+        }
         if (replaced.isEmpty() && texts.lines().isEmpty()) {
             throw nothingFound();
         }
@@ -300,7 +308,7 @@ public final class RedactionSearch {
         List<String> files =
                 replaced.stream().map(content -> AtomicWrites.targetOf(content.path)).toList();
         Redaction redaction = redaction(user, node);
-        requireDistinct(redaction);
+        requireDistinct(redaction, progress);
         return new Found(
                 indexes.getMin(),
                 indexes.getMax(),
@@ -341,23 +349,34 @@ public final class RedactionSearch {
     }
 
     /** The values of lines may be common, so they count only near a version that is removed. */
-    private void selectTexts() {
+    private void selectTexts(boolean withAllRequests, ProgressListener progress)
+            throws IOException {
         NavigableSet<Long> written = new TreeSet<>();
         for (Content content : replaced) {
             written.add(content.firstMillis);
             content.writes.forEach(write -> written.add(write.timeMillis()));
-            content.authors.forEach(texts::selectRequest);
+            content.authors.forEach(
+                    (by, millis) -> {
+                        if (withAllRequests || TextSearch.isCutOff(by.apiRequest())) {
+                            texts.selectRequest(by, millis);
+                        }
+                    });
         }
         texts.select(millis -> !sought.areLines || TextSearch.isNear(millis, written));
+        if (!sought.areLines && !texts.texts().isEmpty()) {
+            baseLines.forEach(texts::spare);
+            forEachEntry(texts::spare, progress);
+        }
     }
 
-    private void listTexts() throws IOException {
-        baseLines.forEach(texts::list);
-        if (!texts.texts().isEmpty()) {
-            try (JournalReader entries = timeline.entries()) {
-                for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
-                    texts.list(entry);
-                }
+    private void forEachEntry(Consumer<Entry> receiver, ProgressListener progress)
+            throws IOException {
+        long base = timeline.baseIndex();
+        long last = timeline.lastIndex();
+        try (JournalReader entries = timeline.entries()) {
+            for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
+                receiver.accept(entry);
+                progress.advance(entry.index() - base, last - base);
             }
         }
     }
@@ -383,7 +402,6 @@ public final class RedactionSearch {
         if (entry.mutation() instanceof Mutation.LogMessage line) {
             lookAtName(line.user());
             lookAtName(line.tag());
-            places.ifPresent(all -> all.add(LogLine.of(0, entry, line)));
         }
         List<String> paths = Replayer.pathsOf(entry, tree);
         paths.forEach(this::lookAtName);
@@ -503,19 +521,24 @@ public final class RedactionSearch {
     }
 
     /** A {@link Redaction} must not name writes that stay. */
-    private void requireDistinct(Redaction redaction) throws IOException {
+    private void requireDistinct(Redaction redaction, ProgressListener progress)
+            throws IOException {
         List<Redaction.Write> left = new ArrayList<>(redaction.writes());
-        try (JournalReader entries = timeline.entries()) {
-            for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
-                if (entry.mutation() instanceof Mutation.Write write) {
-                    Redaction.Write stored = Redaction.Write.of(entry, write);
-                    if (redaction.isIn(entry) && !left.remove(stored)) {
-                        throw new UserException(
-                                "%s was written again within the same second, with as many bytes; the two cannot be told apart on other nodes, so nothing was removed"
-                                        .formatted(stored.path()));
+        List<Redaction.Write> others = new ArrayList<>();
+        forEachEntry(
+                entry -> {
+                    if (entry.mutation() instanceof Mutation.Write write && redaction.isIn(entry)) {
+                        Redaction.Write stored = Redaction.Write.of(entry, write);
+                        if (!left.remove(stored)) {
+                            others.add(stored);
+                        }
                     }
-                }
-            }
+                },
+                progress);
+        if (!others.isEmpty()) {
+            throw new UserException(
+                    "%s was written again within the same second, with as many bytes; the two cannot be told apart on other nodes, so neither was removed"
+                            .formatted(others.get(0).path()));
         }
     }
 }

@@ -1,28 +1,26 @@
 package org.jpmxcfs.fuse.proxmox.redaction;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.Redaction.Place;
 import org.jpmxcfs.log.model.Entry;
-import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
-import org.jpmxcfs.log.model.RemovedText;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
-import org.jpmxcfs.materializer.views.ClusterLog;
-import org.jpmxcfs.materializer.views.LogLine;
 
 /**
- * Tells other nodes a text without sending it: by places in the history that they have, too. A
- * place is worthless once the text is removed there.
+ * Tells other nodes a text without sending it: by places in versions of files that they have, too.
+ * A place yields exactly the text, or nothing once that is removed there. Log lines have no places,
+ * because nothing identifies a line on all nodes.
  */
 final class TextPlaces {
     /** Another node may lack some, but each makes the request longer. */
@@ -30,7 +28,7 @@ final class TextPlaces {
 
     private final String text;
     private final EncodedText forms;
-    private final List<Place> places = new ArrayList<>();
+    private final Set<Place> places = new LinkedHashSet<>();
 
     /** Collects the places of a text, which is in the form of {@link Names}. */
     TextPlaces(String text) {
@@ -39,32 +37,37 @@ final class TextPlaces {
     }
 
     void add(Attributes file, String content) {
-        add(file.inode(), file.version(), file.mtime(), content);
+        int offset = content.indexOf(text);
+        if (offset >= 0) {
+            add(file, offset, text.length(), /* isUrlEncoded= */ false);
+        } else {
+            forms.urlEncodedIn(content)
+                    .ifPresent(
+                            part ->
+                                    add(
+                                            file,
+                                            part.start(),
+                                            part.group().length(),
+                                            /* isUrlEncoded= */ true));
+        }
     }
 
-    void add(LogLine line) {
-        add(line.pid(), Place.LINE, line.timeSeconds(), line.text());
+    private void add(Attributes file, int offset, int length, boolean isUrlEncoded) {
+        places.add(
+                new Place(
+                        file.inode(),
+                        file.version(),
+                        file.mtime(),
+                        file.size(),
+                        offset,
+                        length,
+                        isUrlEncoded));
     }
 
-    private void add(long holder, long version, long seconds, String all) {
-        forms.spellingIn(all)
-                .map(
-                        at ->
-                                new Place(
-                                        holder,
-                                        version,
-                                        seconds,
-                                        all.length(),
-                                        at.start(),
-                                        at.group().length()))
-                .filter(place -> !places.contains(place))
-                .ifPresent(places::add);
-    }
-
-    /** Those with the text as it is come first, since its other forms are derived from that. */
+    /** Those with the text as it is come first, since older versions do not decode a part. */
     List<Place> all() {
         return places.stream()
-                .sorted(Comparator.comparing(place -> place.length() != text.length()))
+                .sorted(Comparator.comparing(Place::urlEncoded))
                 .limit(PLACES_MAX)
                 .toList();
     }
@@ -75,38 +78,25 @@ final class TextPlaces {
         String[] texts = new String[places.size()];
         long last = timeline.lastIndex();
         try (Replayer replayer = timeline.at(timeline.baseIndex(), ProgressListener.NONE)) {
-            readStored(places, replayer.tree(), texts);
+            readFiles(places, replayer.tree(), texts);
             while (replayer.tree().appliedIndex() < last && texts[0] == null) {
                 Tree before = replayer.tree();
                 Entry entry = replayer.next(last);
                 if (replayer.tree() != before) {
-                    readStored(places, replayer.tree(), texts);
+                    readFiles(places, replayer.tree(), texts);
                 }
                 replayer.apply(entry);
                 readFiles(places, replayer.tree(), texts);
-                if (entry.mutation() instanceof LogMessage line) {
-                    readLine(places, LogLine.of(0, entry, line), texts);
-                }
                 progress.advance(entry.index(), last);
             }
         }
         return Stream.of(texts).filter(found -> found != null).findFirst();
     }
 
-    private static void readStored(List<Place> places, Tree tree, String[] texts) {
-        readFiles(places, tree, texts);
-        tree.clusterLog()
-                .newest(ClusterLog.LINES_MAX)
-                .forEach(line -> readLine(places, line, texts));
-    }
-
     private static void readFiles(List<Place> places, Tree tree, String[] texts) {
         for (int i = 0; i < texts.length; i++) {
             Place place = places.get(i);
-            Attributes file =
-                    texts[i] == null && place.version() != Place.LINE
-                            ? tree.get(place.holder())
-                            : null;
+            Attributes file = texts[i] == null ? tree.get(place.holder()) : null;
             if (file != null
                     && !file.isDirectory()
                     && file.version() == place.version()
@@ -118,26 +108,18 @@ final class TextPlaces {
         }
     }
 
-    private static void readLine(List<Place> places, LogLine line, String[] texts) {
-        for (int i = 0; i < texts.length; i++) {
-            Place place = places.get(i);
-            if (texts[i] == null
-                    && place.version() == Place.LINE
-                    && place.holder() == line.pid()
-                    && place.timeSeconds() == line.timeSeconds()
-                    && RemovedText.keptLength(line.text()) == line.text().length()) {
-                texts[i] = partOf(line.text(), place);
-            }
-        }
-    }
-
     /** Null unless the place fits. */
     private static String partOf(String all, Place place) {
         boolean fits =
                 all.length() == place.size()
                         && place.offset() >= 0
-                        && place.length() >= RedactionSearch.TEXT_CHARS_MIN
+                        && place.length() >= 0
                         && place.length() <= all.length() - place.offset();
-        return fits ? all.substring(place.offset(), place.offset() + place.length()) : null;
+        if (!fits) {
+            return null;
+        }
+        String part = all.substring(place.offset(), place.offset() + place.length());
+        String text = place.urlEncoded() ? EncodedText.urlDecoded(part) : part;
+        return text.length() >= RedactionSearch.TEXT_CHARS_MIN ? text : null;
     }
 }

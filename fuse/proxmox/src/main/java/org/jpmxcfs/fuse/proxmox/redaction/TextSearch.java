@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.function.LongPredicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.audit.TextRemoval;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Line;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.RemovedText;
 import org.jpmxcfs.materializer.history.LateAuthor;
@@ -24,14 +24,17 @@ final class TextSearch {
     /** What comes before the value in a line: the mark of a note, or the name of a setting. */
     private static final Pattern KEY = Pattern.compile("^(?:#|[\\w-]+:? )\\s*");
 
-    private static final Pattern PERCENT = Pattern.compile("%(\\p{XDigit}{2})");
-
     private final List<EncodedText> sought;
     private final List<Match> matches = new ArrayList<>();
     private final TextRemoval removal = new TextRemoval(List.of());
     private final Map<String, Line> lines = new LinkedHashMap<>(); // by process and text
 
     private record Match(int pid, long timeMillis, String text, int keptLength) {}
+
+    @FunctionalInterface
+    private interface Visitor {
+        void accept(int pid, long timeMillis, String text);
+    }
 
     private TextSearch(Collection<String> texts) {
         sought = texts.stream().map(EncodedText::new).toList();
@@ -49,29 +52,35 @@ final class TextSearch {
 
     /** The value in a line of a file, as a request has it. */
     private static String valueOf(String line) {
-        return PERCENT.matcher(KEY.matcher(line).replaceFirst(""))
-                .replaceAll(
-                        code ->
-                                Matcher.quoteReplacement(
-                                        Character.toString(Integer.parseInt(code.group(1), 16))));
+        return EncodedText.urlDecoded(KEY.matcher(line).replaceFirst(""));
     }
 
     void look(Entry entry) {
-        look(entry.by().pid(), entry.timeMillis(), entry.by().apiRequest());
-        if (entry.mutation() instanceof LogMessage line) {
-            LateAuthor.editText(
-                    line.tag(), line.text(), text -> look(line.pid(), entry.timeMillis(), text));
-        }
+        visit(entry, this::look);
     }
 
     void look(LogLine line) {
+        visit(line, this::look);
+    }
+
+    private static void visit(Entry entry, Visitor visitor) {
+        visitor.accept(entry.by().pid(), entry.timeMillis(), entry.by().apiRequest());
+        if (entry.mutation() instanceof LogMessage line) {
+            visit(LogLine.of(0, entry, line), visitor);
+        }
+    }
+
+    private static void visit(LogLine line, Visitor visitor) {
         LateAuthor.editText(
                 line.tag(),
                 line.text(),
-                text -> look(line.pid(), line.timeSeconds() * 1_000, text));
+                text -> {
+                    visitor.accept(line.pid(), line.timeSeconds() * 1_000, text);
+                    return text;
+                });
     }
 
-    private String look(int pid, long timeMillis, String text) {
+    private void look(int pid, long timeMillis, String text) {
         for (EncodedText one : sought) {
             int at = text.isEmpty() ? -1 : one.indexIn(text);
             if (at >= 0) {
@@ -79,7 +88,6 @@ final class TextSearch {
                 matches.add(new Match(pid, timeMillis, text, kept));
             }
         }
-        return text;
     }
 
     /** Selects what was found at some times. */
@@ -97,10 +105,30 @@ final class TextSearch {
         return next != null && next <= millis + TextRemoval.APART_MILLIS_MAX;
     }
 
-    /** Selects the request of a write that loses its content, as each node will. */
+    /** Whether a request has reached its limit, and so may end with a part of the text. */
+    static boolean isCutOff(String request) {
+        return request.length() == Limits.API_TEXT_BYTES_MAX;
+    }
+
+    /** Selects the request of a write that loses its content. */
     void selectRequest(Author by, long timeMillis) {
         String request = by.apiRequest();
         removal.add(by.pid(), timeMillis, request, Disclosure.HARMLESS.shownLength(request));
+    }
+
+    /** Lets the texts of an entry stay if they only look like selected ones. */
+    void spare(Entry entry) {
+        visit(entry, this::spare);
+    }
+
+    void spare(LogLine line) {
+        visit(line, this::spare);
+    }
+
+    private void spare(int pid, long timeMillis, String text) {
+        if (!isCutOff(text)) {
+            removal.spare(pid, timeMillis, text);
+        }
     }
 
     /** Notes what is left of an entry that loses a selected text. */
