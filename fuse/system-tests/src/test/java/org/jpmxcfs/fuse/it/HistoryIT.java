@@ -200,6 +200,33 @@ class HistoryIT {
     }
 
     @Test
+    void shouldRedactAGuestOfAnotherNodeUnderItsOwnPath() throws Exception {
+        // given
+        Path guest = Files.writeString(daemon.mount("nodes/node2", config), "#MadeUpWord\n");
+        Files.writeString(guest, "cores: 1\n");
+        Path text = Files.writeString(daemon.beside("password"), "MadeUpWord\n");
+        String[] redact = {
+            "history",
+            "redact",
+            daemon.mount(config).toString(),
+            "--text-file=" + text,
+            "--dry-run",
+            "--json"
+        };
+
+        // when
+        String present = daemon.run(redact).requireSuccess().out();
+        Files.delete(guest);
+        String destroyed = daemon.run(redact).requireSuccess().out();
+
+        // then
+        for (String answer : List.of(present, destroyed)) {
+            assertTrue(answer.contains("\"path\":\"nodes/node2/" + config), answer);
+            assertTrue(answer.contains("\"versions\":1,"), answer);
+        }
+    }
+
+    @Test
     void shouldMountAPastStateReadOnlyBesideTheLiveOne() throws Exception {
         // given
         Files.writeString(daemon.mount(config), "cores: 1\n");

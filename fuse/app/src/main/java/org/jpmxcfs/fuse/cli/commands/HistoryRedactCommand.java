@@ -28,6 +28,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.redaction.SoughtLines;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
@@ -35,6 +36,9 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.views.GuestPath;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -105,9 +109,10 @@ public final class HistoryRedactCommand extends PrintingCommand {
             at = NodeHistory.resolve(mount.data(), reading(), at);
         }
         RedactionSearch.Found found;
+        String name;
         try (OpenPast past = OpenPast.of(mount.data());
                 ProgressLine progress = reading()) {
-            String name = treePath.name();
+            name = knownPath(past, treePath.name());
             if (at != null && at.asIndex().isPresent()) {
                 SoughtLines.requireChangeOf(past, name, at.asIndex().getAsLong());
             }
@@ -141,7 +146,28 @@ public final class HistoryRedactCommand extends PrintingCommand {
                                 });
             }
         }
-        print(treePath, found, isDone, mount, ofPmxcfs);
+        print(name, found, isDone, mount, ofPmxcfs);
+    }
+
+    /** A guest that was never at a path is sought on all nodes: {@code qemu-server/} is a link. */
+    private static String knownPath(OpenPast past, String path) throws IOException {
+        GuestPath guest = GuestPath.parse(path);
+        if (guest == null || !past.changesOf(path).isEmpty()) {
+            return path;
+        }
+        try (PastState now = past.at(past.timeline().lastIndex(), ProgressListener.NONE)) {
+            GuestPath present = now.guests().get(guest.id());
+            if (present != null && present.type() == guest.type()) {
+                return present.toString();
+            }
+            for (Attributes node : now.list("nodes")) {
+                String former = new GuestPath(guest.id(), node.name(), guest.type()).toString();
+                if (!past.changesOf(former).isEmpty()) {
+                    return former;
+                }
+            }
+        }
+        return path;
     }
 
     /** A view that cannot be built, as on a full disk, must not prevent a redaction. */
@@ -218,7 +244,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> names) {}
 
     private void print(
-            TreePath treePath,
+            String name,
             RedactionSearch.Found found,
             boolean isDone,
             LiveMount mount,
@@ -231,7 +257,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
                 .forEach(file -> elsewhere.add(file + " (damaged, and not searched)"));
         Answer answer =
                 new Answer(
-                        Names.toText(treePath.name()),
+                        Names.toText(name),
                         found.firstIndex(),
                         found.lastIndex(),
                         found.versionCount(),
