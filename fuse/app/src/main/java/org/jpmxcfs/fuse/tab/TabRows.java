@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
@@ -42,6 +43,7 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query) {
     private static final String CHANGED = "changed";
     private static final String CREATED = "created";
+    private static final String UNREADABLE = " (content is redacted or unreadable)";
 
     /** The events that have a word of their own in the column "Action"; the first one counts. */
     private static final List<Map.Entry<Class<? extends Event>, String>> ACTIONS =
@@ -267,7 +269,8 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                         : needsOfWhole,
                 new Display(
                         InterfaceWords.title(object),
-                        shortened(part.description()),
+                        shortened(part.description())
+                                + (isUnreadable(head, object) ? UNREADABLE : ""),
                         part.mark().map(ChangeMark::label).orElse(""),
                         isGone(object) ? null : key.name(),
                         mentions(head, object)));
@@ -295,6 +298,14 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                 null,
                 List.of(),
                 Display.plain(more, "Changed"));
+    }
+
+    /** Whether the row lacks the settings that a change of this file usually has. */
+    private boolean isUnreadable(ChangeHead head, ChangedObject object) throws IOException {
+        String path = object.file().path();
+        return object.sections().isEmpty()
+                && ObjectFile.hasObjects(path)
+                && view.isOpaque(head, path);
     }
 
     private boolean isGone(ChangedObject object) throws IOException {

@@ -95,6 +95,27 @@ class TabFilterTest {
     }
 
     @Test
+    void shouldSayWhyTheRowOfARedactedChangeHasNoSettings() throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            String path = "nodes/node1/qemu-server/777.conf";
+            node.save("a@pve", path, "cores: 1\n");
+            node.save("a@pve", path, Names.ofBytes(RemovedContent.ofSize(80)));
+            node.save("a@pve", path, "cores: 2\n");
+            node.save("a@pve", path, "cores: 3\n");
+
+            TabUser user = TabStory.user("bob@pve", "/=Sys.Audit /vms/777=VM.Audit");
+            List<String> descriptions =
+                    node.tab().changes(user, TabStory.ofGuest(777)).changes().stream()
+                            .map(row -> row.display().description())
+                            .toList();
+
+            String unreadable = "Changed (content is redacted or unreadable)";
+            assertEquals(List.of(unreadable, unreadable), descriptions.subList(1, 3));
+            assertFalse(descriptions.get(0).contains("redacted"), descriptions::toString);
+        }
+    }
+
+    @Test
     void shouldSayOnlyOnTheFirstPageThatChangesWereNotSearched() throws IOException {
         try (TabStory node = TabStory.in(directory)) {
             TabUser user = TabStory.user("bob@pve", "/=Sys.Audit");

@@ -333,6 +333,15 @@ public final class HistoryView implements AutoCloseable {
         return ChangeSearch.unsearched(database, query);
     }
 
+    /** Whether a change has a version of a file whose settings cannot be read. */
+    public boolean isOpaque(ChangeHead head, String path) throws IOException {
+        String sql =
+                """
+                SELECT count(*) FROM change_log c JOIN files f ON f.change = c.id
+                JOIN paths p ON p.id = f.path WHERE c.number = ? AND p.path = ? AND f.is_opaque""";
+        return database.number(sql, head.number(), path) > 0;
+    }
+
     /** The number of changes that have one of these entries as a step. */
     public long countChangesAt(List<Long> entries) throws IOException {
         return database.number(
