@@ -185,6 +185,22 @@ class LogCommandTest {
     }
 
     @Test
+    void aLineHasTheSameUidBeforeAndAfterItIsStored() throws IOException {
+        node.close();
+        node = StoredNode.withoutTimedFlush(directory);
+        log("first");
+        node.materializer.flush();
+        logAuthor();
+        log("second");
+
+        String unstored = run("--json").out();
+        node.materializer.flush();
+
+        assertTrue(unstored.contains("second"), unstored);
+        assertEquals(run("--json").out(), unstored);
+    }
+
+    @Test
     void aPeriodThatBeginsBeforeTheLogGetsANote() throws IOException {
         log("old");
         time = time.plus(8, ChronoUnit.MINUTES);

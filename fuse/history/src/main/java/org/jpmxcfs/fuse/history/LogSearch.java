@@ -198,7 +198,9 @@ public final class LogSearch implements AutoCloseable {
         long uid = table.isEmpty() ? 0 : table.get(table.size() - 1).uid();
         for (EntryRange range : journal().segmentsOf(storedIndex + 1, searchedIndex)) {
             for (LogLine line : read(() -> linesOf(range))) {
-                lines.add(line.withUid(++uid));
+                if (!line.isBookkeeping()) {
+                    lines.add(line.withUid(++uid));
+                }
             }
         }
         return lines;
