@@ -391,6 +391,15 @@ class LogCommandTest {
     }
 
     @Test
+    void aPatternWithoutCapitalsIgnoresCase() throws IOException {
+        log("ERROR: Backup of VM 100 failed");
+        log("no error");
+
+        assertEquals(2, texts("-g", "error").size());
+        assertEquals(List.of("ERROR: Backup of VM 100 failed"), texts("-g", "ERROR"));
+    }
+
+    @Test
     void addingALineNeedsADaemon() {
         CommandRun.assertRefused("no daemon uses", run("--add=maintenance"));
     }

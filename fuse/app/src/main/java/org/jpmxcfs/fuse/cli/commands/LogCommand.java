@@ -126,7 +126,9 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     @Option(
             names = {"-g", "--grep"},
             paramLabel = "PATTERN",
-            description = "Only messages in which this regular expression is found.")
+            converter = PatternConverter.class,
+            description =
+                    "Only messages in which this regular expression is found. Case is ignored unless it has a capital letter.")
     private Pattern pattern;
 
     @Option(
@@ -409,6 +411,16 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
             return terminal.red(word);
         }
         return priority == WARNING ? terminal.yellow(word) : word;
+    }
+
+    /** Ignores case as {@code journalctl --grep} does. */
+    static final class PatternConverter implements ITypeConverter<Pattern> {
+        @Override
+        public Pattern convert(String text) {
+            boolean hasCapital = text.codePoints().anyMatch(Character::isUpperCase);
+            return Pattern.compile(
+                    text, hasCapital ? 0 : Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+        }
     }
 
     static final class PriorityConverter implements ITypeConverter<Integer> {
