@@ -516,8 +516,12 @@ final class TreeInference {
             } else {
                 Attributes similar = onlyGrows ? later : earlier;
                 size = Math.max(size, similar == null ? 0 : similar.size());
-                boolean leavesOneByte = size == Math.max(named.writtenEnd, opened.writtenEnd) + 1;
-                size = leavesOneByte ? Math.min(size + 1, Limits.FILE_BYTES_MAX) : size;
+                int writtenEnd = Math.max(named.writtenEnd, opened.writtenEnd);
+                // The file may have been longer than what overwrites it, so a placeholder remains.
+                boolean mayHaveTail = !onlyGrows && AtomicWrites.targetOf(name).equals(name);
+                if (size == writtenEnd + 1 || (mayHaveTail && size <= writtenEnd)) {
+                    size = Math.min(writtenEnd + PLACEHOLDER_BYTES_MIN, Limits.FILE_BYTES_MAX);
+                }
             }
             return new Attributes(
                     inode,
