@@ -16,7 +16,12 @@ final class IoErrors {
         if (e instanceof JournalException known) {
             return known;
         }
-        String remedy = e instanceof AccessDeniedException ? "" : "; check the disk and restart";
+        String remedy =
+                e instanceof AccessDeniedException
+                        ? ""
+                        : "; "
+                                + SystemError.remedyOfFileSystem(e)
+                                        .orElse("check the disk and restart");
         return new JournalException(Reason.FAILED, what + ": " + FailureText.of(e) + remedy, e);
     }
 

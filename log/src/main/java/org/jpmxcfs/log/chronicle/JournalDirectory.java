@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -193,12 +194,28 @@ final class JournalDirectory {
 
     // Readers of earlier versions created an empty file if they opened a segment while it was
     // deleted. Only the newest may be empty because an earlier version has just begun it.
-    private static List<Path> leftOvers(List<Path> sorted, Set<String> names) {
-        return sorted.stream()
-                .limit(Math.max(0, sorted.size() - 1))
-                .filter(file -> names.contains(file.getFileName().toString()))
-                .filter(file -> file.toFile().length() == 0 && !isCompressed(file))
-                .toList();
+    private static List<Path> leftOvers(List<Path> sorted, Set<String> names)
+            throws JournalException {
+        List<Path> empty = new ArrayList<>();
+        for (Path file : sorted.subList(0, Math.max(0, sorted.size() - 1))) {
+            if (names.contains(file.getFileName().toString())
+                    && isEmpty(file)
+                    && !isCompressed(file)) {
+                empty.add(file);
+            }
+        }
+        return empty;
+    }
+
+    /** A size that cannot be read is not 0: an empty segment is deleted. */
+    private static boolean isEmpty(Path file) throws JournalException {
+        try {
+            return Files.size(file) == 0;
+        } catch (NoSuchFileException deletedMeanwhile) {
+            return true;
+        } catch (IOException e) {
+            throw IoErrors.failed("cannot read the journal " + file.getParent(), e);
+        }
     }
 
     // A regular expression takes several times as long, which counts with hundreds of segments.

@@ -42,7 +42,11 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
 
     /** Whether a directory contains segments of a journal, readable or not. */
     public static boolean isIn(Path directory) throws JournalException {
-        return Files.exists(directory) && !JournalDirectory.list(directory).isEmpty();
+        try {
+            return SystemError.exists(directory) && !JournalDirectory.list(directory).isEmpty();
+        } catch (IOException e) {
+            throw IoErrors.failed("cannot read the journal " + directory, e);
+        }
     }
 
     public static Path lockFile(Path directory) {

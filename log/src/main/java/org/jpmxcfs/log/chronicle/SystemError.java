@@ -3,6 +3,8 @@ package org.jpmxcfs.log.chronicle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -18,7 +20,9 @@ public enum SystemError {
     ENOSPC(28),
     ECONNABORTED(103),
     ENOTCONN(107),
-    EDQUOT(122);
+    EDQUOT(122),
+    EBADMSG(74),
+    EUCLEAN(117);
 
     private final int number;
 
@@ -39,6 +43,28 @@ public enum SystemError {
     /** Whether a file system had no space, or none within a quota. */
     public static boolean isDiskFull(Throwable failure) {
         return ENOSPC.isReasonOf(failure) || EDQUOT.isReasonOf(failure);
+    }
+
+    /** What to do about a failure, if it shows that the file system itself is damaged. */
+    public static Optional<String> remedyOfFileSystem(Throwable failure) {
+        return EBADMSG.isReasonOf(failure) || EUCLEAN.isReasonOf(failure)
+                ? Optional.of("the file system is damaged at this file; check it with fsck")
+                : Optional.empty();
+    }
+
+    /** Whether a file exists. Unlike {@link Files#exists}, it fails if the disk does not say. */
+    public static boolean exists(Path file) throws IOException {
+        try {
+            file.getFileSystem().provider().checkAccess(file);
+            return true;
+        } catch (NoSuchFileException missing) {
+            return false;
+        } catch (IOException e) {
+            if (EIO.isReasonOf(e) || remedyOfFileSystem(e).isPresent()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** A read of one file. */

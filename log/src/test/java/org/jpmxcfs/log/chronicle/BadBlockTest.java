@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -50,6 +51,17 @@ class BadBlockTest {
             JournalException refusal = assertThrows(JournalException.class, () -> open(directory));
             assertEquals(JournalException.Reason.DAMAGED, refusal.reason());
         }
+    }
+
+    @Test
+    void shouldNameTheFileAndFsckIfTheFileSystemIsDamaged() {
+        String reason = PosixAPI.posix().strerror(SystemError.EBADMSG.number());
+
+        String message =
+                IoErrors.failed("cannot read", new FileSystemException("old.cq4", null, reason))
+                        .getMessage();
+
+        assertTrue(message.matches(".*old.cq4.*fsck"), message);
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -19,7 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.EntryCodec;
 import org.jpmxcfs.log.model.Limits;
@@ -115,6 +118,26 @@ public record WholeTree(Path file, long record, long index) {
     /** Reads the whole file, and fails if it is damaged. */
     public void verify() throws IOException {
         read(entry -> {});
+    }
+
+    /** Whether the file is certainly damaged. Fails if it only cannot be read at present. */
+    public boolean isDamaged() throws IOException {
+        try {
+            return SystemError.unlessBadBlock(
+                            file,
+                            () -> {
+                                verify();
+                                return this;
+                            })
+                    .isEmpty();
+        } catch (ZipException | EOFException e) {
+            return true;
+        } catch (IOException e) {
+            if (e.getCause() instanceof MalformedException) {
+                return true;
+            }
+            throw e;
+        }
     }
 
     /** Reads the tree into memory. */

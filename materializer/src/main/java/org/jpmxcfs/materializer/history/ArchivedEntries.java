@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer.history;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -420,13 +421,19 @@ public final class ArchivedEntries implements EntrySource {
             return record != null && record.term() == tree.index() ? record : null;
         }
 
-        private Optional<Tree> load(WholeTree tree) {
+        /** Empty if the tree is damaged or gone. */
+        private Optional<Tree> load(WholeTree tree) throws JournalException {
             try {
-                return Optional.of(tree.load());
-            } catch (IOException damaged) {
-                fallback.onDamage().run();
+                if (!tree.isDamaged()) {
+                    return Optional.of(tree.load());
+                }
+            } catch (NoSuchFileException deleted) {
                 return Optional.empty();
+            } catch (IOException e) {
+                throw new JournalException(JournalException.Reason.FAILED, FailureText.of(e), e);
             }
+            fallback.onDamage().run();
+            return Optional.empty();
         }
 
         /** Null if the reader has reached the journal's base, or knows no journal. */

@@ -1,11 +1,11 @@
 package org.jpmxcfs.materializer.history;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
@@ -44,7 +44,7 @@ public final class DatabaseRebuild {
     }
 
     private static boolean copy(Path base, Path target) throws IOException {
-        if (!Files.exists(base)) {
+        if (!SystemError.exists(base)) {
             return false;
         }
         Backups.copyWhole(base, target);

@@ -57,7 +57,7 @@ final class DatabaseFiles {
     }
 
     static Shape shape(Path file) throws StoreException {
-        if (!Files.exists(file)) {
+        if (!run(file, () -> SystemError.exists(file))) {
             return Shape.MISSING;
         }
         if (!Files.isRegularFile(file)) {

@@ -1,8 +1,11 @@
 package org.jpmxcfs.materializer.sqlite;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -68,6 +71,24 @@ public final class StoreException extends IOException {
         return reason;
     }
 
+    /** Whether a failure of a database, a journal or a file says nothing about what is stored. */
+    public static boolean mayPass(IOException failure) {
+        if (failure instanceof NoSuchFileException
+                || failure.getCause() instanceof NoSuchFileException) {
+            return false;
+        }
+        if (failure instanceof StoreException store) {
+            return store.reason == Reason.FULL
+                    || store.reason == Reason.FAILED
+                    || store.reason == Reason.BUSY;
+        }
+        if (failure instanceof JournalException journal) {
+            return journal.reason() == JournalException.Reason.FULL
+                    || journal.reason() == JournalException.Reason.FAILED;
+        }
+        return failure instanceof FileSystemException || SystemError.EIO.isReasonOf(failure);
+    }
+
     static StoreException of(Path file, SQLException cause) {
         if (cause instanceof SQLiteException sqlite
                 && sqlite.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ) {
@@ -119,7 +140,13 @@ public final class StoreException extends IOException {
         String what = cause.getClass().getSimpleName().replace("Exception", "");
         return new StoreException(
                 Reason.FAILED,
-                file + ": " + what + " (" + message + "); check the path and its permissions",
+                "%s: %s (%s); %s"
+                        .formatted(
+                                file,
+                                what,
+                                message,
+                                SystemError.remedyOfFileSystem(cause)
+                                        .orElse("check the path and its permissions")),
                 cause);
     }
 

@@ -22,6 +22,7 @@ import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.materializer.history.ArchivedEntries;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
+import org.jpmxcfs.materializer.sqlite.StoreException;
 
 /**
  * Finds damage in an archive, and repairs it with the means of {@link JournalFiles}. The repair
@@ -75,6 +76,9 @@ public final class ArchiveCheck {
         try {
             opened = open();
         } catch (IOException | IllegalArgumentException e) {
+            if (e instanceof IOException failure && StoreException.mayPass(failure)) {
+                throw failure; // a repair would set the whole archive aside
+            }
             String state = "cannot be opened (%s)".formatted(FailureText.of(e));
             return List.of(
                     new Fault(files.directory(), state, "the history begins with the journal", 0));

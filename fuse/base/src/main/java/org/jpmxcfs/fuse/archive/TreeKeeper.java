@@ -138,9 +138,7 @@ final class TreeKeeper {
     void deleteDamaged() throws IOException {
         List<WholeTree> damaged = new ArrayList<>();
         for (WholeTree tree : WholeTree.listIn(files.trees())) {
-            try {
-                tree.verify();
-            } catch (IOException e) {
+            if (tree.isDamaged()) {
                 LOG.warn("{} is damaged, and is written again", tree.file());
                 damaged.add(tree);
             }
