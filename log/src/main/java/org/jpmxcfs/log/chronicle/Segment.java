@@ -22,4 +22,27 @@ record Segment(Path file, int cycle, SegmentStart start) {
                 "entry %d cannot be read: %s %s; run 'jpmxcfs journal verify'"
                         .formatted(expected, JournalDirectory.storedFile(file), how));
     }
+
+    /** The failure for an entry in the segment after this one, which no table lists. */
+    JournalException lacksSuccessor(long expected, Segment later) throws JournalException {
+        String fault =
+                JournalDirectory.list(file.getParent()).stream()
+                        .filter(
+                                other ->
+                                        other.compareTo(file) > 0
+                                                && other.compareTo(later.file) < 0)
+                        .map(
+                                other ->
+                                        JournalDirectory.storedFile(other)
+                                                + " is damaged at its beginning")
+                        .findFirst()
+                        .orElse(
+                                "the segment after "
+                                        + JournalDirectory.storedFile(file)
+                                        + " is missing");
+        return new JournalException(
+                Reason.DAMAGED,
+                "entry %d cannot be read: %s; run 'jpmxcfs journal verify'"
+                        .formatted(expected, fault));
+    }
 }

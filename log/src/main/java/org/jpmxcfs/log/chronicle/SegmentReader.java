@@ -151,6 +151,10 @@ final class SegmentReader implements JournalReader {
     }
 
     private Entry atEnd() throws IOException {
+        if (!mayEndHere() && scan.isClosed() && table.lacksSegmentAfter(segment)) {
+            source.onDamage().run();
+            throw segment.lacksSuccessor(nextIndex, table.holding(segmentEnd));
+        }
         if (!mayEndHere() || scan.isBroken()) {
             throw segment.exists() ? damaged("is damaged or incomplete") : dropped(nextIndex);
         }

@@ -123,6 +123,14 @@ final class SegmentTable {
         return next == live.size() ? Long.MAX_VALUE : live.get(next).start().firstIndex();
     }
 
+    /** Whether the segment after this one is missing, or its first record cannot be read. */
+    boolean lacksSegmentAfter(Segment segment) {
+        int next = all.indexOf(segment) + 1;
+        return next > 0
+                && next < all.size()
+                && all.get(next).start().number() > segment.start().number() + 1;
+    }
+
     /** As {@link #endOf} the segment that holds an entry. */
     long endAfter(long index) {
         int next =
