@@ -21,7 +21,9 @@ public record Damage(
         ORDER("entries are not in order"),
         MISSING("the segment before this file is missing or unreadable"),
         /** Unlike wrong bytes, a power failure does not cause it. */
-        BAD_BLOCK("the disk cannot read a block of this file");
+        BAD_BLOCK("the disk cannot read a block of this file"),
+        HALF_REPAIRED(
+                "it does not continue the file before it, as only one of the two is from before a repair");
 
         private final String text;
 

@@ -3,6 +3,7 @@ package org.jpmxcfs.log.chronicle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ public final class JournalFiles {
     // Files after the newest segment whose first record is damaged.
     private final TreeMap<Path, SegmentScan.First> damagedEnd = new TreeMap<>();
     private boolean isForked;
+    private TearCheck tearCheck = (entries, index) -> false;
 
     // As the last check has found them.
     private final List<Segment> segments = new ArrayList<>(); // with stand-ins for missing ones
@@ -41,6 +43,13 @@ public final class JournalFiles {
     private final List<Gap> gaps = new ArrayList<>();
     private Ballot ballot = Ballot.NONE;
     private long committedIndex;
+
+    /** Recognizes a segment that was {@linkplain #fill filled} beside one that was not. */
+    @FunctionalInterface
+    public interface TearCheck {
+        /** Whether the first entry of a segment cannot follow the entry before it. */
+        boolean isTornBefore(EntrySource entries, long index) throws JournalException;
+    }
 
     private JournalFiles(Path directory) {
         this.directory = directory;
@@ -60,6 +69,12 @@ public final class JournalFiles {
         } catch (IOException e) {
             throw files.unreadable(e);
         }
+    }
+
+    /** Lets {@link #check} report a gap of one entry at each tear. */
+    public JournalFiles findingTearsBy(TearCheck check) {
+        tearCheck = check;
+        return this;
     }
 
     private JournalException unreadable(IOException cause) {
@@ -153,6 +168,7 @@ public final class JournalFiles {
         unusable.clear();
         unusable.addAll(rejected);
         SegmentWalk walk = new SegmentWalk(config.coveredIndex());
+        List<Segment> followers = new ArrayList<>(); // of the segments that were read
         try {
             for (int i = 0; i < selected.size(); i++) {
                 Segment segment = selected.get(i);
@@ -161,8 +177,10 @@ public final class JournalFiles {
                     gaps.addAll(walk.read(segment, Long.MAX_VALUE, reporting(progress)));
                 } else if (!isCovered(segment, selected.get(i + 1), config.coveredIndex())) {
                     checkEnded(segment, selected.get(i + 1), walk, progress);
+                    followers.add(selected.get(i + 1));
                 }
             }
+            addTears(followers, walk.lastIndex());
         } catch (IOException e) {
             throw unreadable(e);
         }
@@ -203,6 +221,45 @@ public final class JournalFiles {
         gaps.addAll(walk.read(segment, isFollowed ? end : 0, reporting(progress)));
         if (!isFollowed) {
             addMissing(number + 1, Math.min(walk.lastIndex(), end) + 1, next);
+        }
+    }
+
+    private void addTears(List<Segment> followers, long lastIndex) throws JournalException {
+        SegmentTable table = new SegmentTable(segments);
+        EntrySource entries = entries(lastIndex);
+        for (Segment segment : followers) {
+            long first = segment.start().firstIndex();
+            if (first > table.firstIndex()
+                    && first <= lastIndex
+                    && table.holding(first).equals(segment)
+                    && isTornBefore(entries, first)) {
+                Path file = JournalDirectory.storedFile(segment.file());
+                long number = segment.start().number();
+                int place = (int) gaps.stream().takeWhile(gap -> gap.first() <= first).count();
+                gaps.add(
+                        place,
+                        new Gap(
+                                Damage.Kind.HALF_REPAIRED,
+                                file,
+                                number,
+                                0,
+                                first,
+                                first,
+                                false,
+                                false));
+            }
+        }
+    }
+
+    private boolean isTornBefore(EntrySource entries, long index) throws JournalException {
+        try {
+            return tearCheck.isTornBefore(entries, index);
+        } catch (JournalException e) {
+            if (e.reason() != JournalException.Reason.DAMAGED
+                    && !(e.getCause() instanceof NoSuchFileException)) {
+                throw e;
+            }
+            return false; // there is a gap already
         }
     }
 

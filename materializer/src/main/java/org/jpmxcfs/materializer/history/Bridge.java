@@ -6,8 +6,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.jpmxcfs.log.EntryRange;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 
 /**
@@ -23,6 +27,9 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
 
     private static final Mutation PADDING = new Mutation.VerificationAsked();
 
+    /** The request ID of each substitute but the first. Bridges of earlier releases have 0. */
+    private static final long CONTINUED = -1;
+
     public Bridge {
         ending = List.copyOf(ending);
     }
@@ -34,7 +41,7 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
     }
 
     /** Whether a transfer is that of a bridge. */
-    static boolean isBegunBy(Transfer.Begun begun) {
+    public static boolean isBegunBy(Transfer.Begun begun) {
         return begun.source() == Transfer.Source.DATABASE && begun.reason().startsWith(REASON);
     }
 
@@ -53,8 +60,98 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
     public Entry entry(long index) {
         Objects.checkIndex(index - firstIndex, lastIndex - firstIndex + 1);
         Entry first = ending.get(0);
-        return index < first.index()
-                ? new Entry(index, first.term(), 0, 0, first.timeMillis(), PADDING)
-                : ending.get((int) (index - first.index()));
+        Entry model = ending.get((int) Math.max(0, index - first.index()));
+        return index == firstIndex && index == model.index()
+                ? model
+                : new Entry(
+                        index,
+                        model.term(),
+                        0,
+                        index == firstIndex ? 0 : CONTINUED,
+                        model.timeMillis(),
+                        index < first.index() ? PADDING : model.mutation());
+    }
+
+    static boolean isPadding(Entry entry) {
+        return entry.origin() == 0 && entry.mutation() instanceof Mutation.VerificationAsked;
+    }
+
+    // --- half a bridge ---
+
+    /** Whether a bridge is torn between an entry and the one before it; see {@link TearSearch}. */
+    public static boolean isTornBefore(EntrySource entries, long index) throws JournalException {
+        TearSearch search = new TearSearch();
+        try (JournalReader reader = entries.reader(index - 1)) {
+            for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
+                if (search.findsTearWith(entry)) {
+                    return true;
+                }
+                if (entry.index() >= index && !search.isUndecided()) {
+                    break;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** The failure of a replay that has found a tear. */
+    public static JournalException tornAt(long index) {
+        return new JournalException(
+                JournalException.Reason.DAMAGED,
+                "the journal has only half of a repair at entry %d, as only some of the repaired files were put back; run 'jpmxcfs journal verify'"
+                        .formatted(index));
+    }
+
+    /**
+     * Looks for half a bridge in consecutive entries. A bridge may span several segments, and is
+     * <em>torn</em> if only some of them are put back from a backup. A replay would then omit the
+     * changes that the other half stands for.
+     */
+    static final class TearSearch {
+        private Entry previous; // null before the first
+        private boolean lacksBeginning; // the parts of a transfer up to the previous entry
+
+        boolean findsTearWith(Entry entry) {
+            Entry before = previous;
+            previous = entry;
+            if (before == null) {
+                return false;
+            }
+            if (!maySubstitute(entry)) {
+                lacksBeginning = false;
+                // A bridge has the time of its end. A later entry follows a truncation instead.
+                return isUnfinished(before) && entry.timeMillis() <= before.timeMillis();
+            }
+            if (entry.requestId() == CONTINUED) {
+                return !maySubstitute(before);
+            }
+            // Of an earlier release's bridge, only rows without a beginning are certain.
+            if (entry.mutation() instanceof Transfer.Committed commit) {
+                boolean isTorn = lacksBeginning && RemovedContent.isAll(commit.digest());
+                lacksBeginning = false;
+                return isTorn;
+            }
+            lacksBeginning =
+                    (entry.mutation() instanceof Transfer.Row
+                                    || entry.mutation() instanceof Transfer.Dropped)
+                            && (lacksBeginning || !maySubstitute(before));
+            return false;
+        }
+
+        private boolean isUndecided() {
+            return lacksBeginning;
+        }
+
+        private static boolean maySubstitute(Entry entry) {
+            return isPadding(entry)
+                    || (entry.origin() == 0 && entry.mutation() instanceof Transfer);
+        }
+
+        private static boolean isUnfinished(Entry entry) {
+            return isPadding(entry)
+                    || (entry.mutation() instanceof Transfer.Begun begun && isBegunBy(begun))
+                    || (entry.requestId() == CONTINUED
+                            && !(entry.mutation() instanceof Transfer.Committed));
+        }
     }
 }

@@ -42,6 +42,7 @@ public final class Replayer implements AutoCloseable {
     private Tree tree;
     private JournalReader reader;
     private final Sink sink;
+    private final Bridge.TearSearch tears = new Bridge.TearSearch();
     private Entry ahead; // read from an archive, and beyond the end that was wanted; mostly null
     private long seamIndex = Long.MAX_VALUE; // the last entry before the successor's
     private Successor successor;
@@ -95,6 +96,9 @@ public final class Replayer implements AutoCloseable {
             throw new UserException(
                     "entries from %s on were replaced by others while they were read; try it again"
                             .formatted(entry.index()));
+        }
+        if (entry != null && !isInArchive() && tears.findsTearWith(entry)) {
+            throw Bridge.tornAt(entry.index());
         }
         return entry;
     }

@@ -108,6 +108,35 @@ class BridgePlannerTest {
         assertTrue(costs.get(costs.size() / 2) <= 80, costs::toString);
     }
 
+    @Test
+    void shouldFindATearAtEachEntryOfABridgeAndNowhereElse() throws IOException {
+        List<Entry> entries = RandomWorkload.entries(new Random(1), 400);
+        List<Bridge> bridges = plan(entries, List.of(new EntryRange(100, 200))).orElseThrow();
+        Bridge bridge = bridges.get(0);
+        List<Entry> whole = bridged(entries, bridges);
+        List<Entry> unmarked = new ArrayList<>(whole); // as earlier releases have written it
+        bridge.ending().forEach(part -> unmarked.set((int) part.index() - 1, part));
+
+        for (int index = 2; index <= entries.size(); index++) {
+            assertFalse(isTorn(whole, whole, index) || isTorn(unmarked, unmarked, index));
+            boolean isInside = index > bridge.firstIndex() && index <= bridge.lastIndex();
+            if (isInside && !(entries.get(index - 2).mutation() instanceof Transfer)) {
+                assertTrue(isTorn(entries, whole, index), "the beginning is put back");
+                assertTrue(
+                        isTorn(entries, unmarked, index)
+                                || !(whole.get(index - 1).mutation() instanceof Transfer.Row));
+            }
+        }
+        assertTrue(isTorn(whole, entries, (int) bridge.firstIndex() + 1), "the end is put back");
+    }
+
+    private static boolean isTorn(List<Entry> before, List<Entry> from, int index)
+            throws IOException {
+        List<Entry> mixed = new ArrayList<>(before.subList(0, index - 1));
+        mixed.addAll(from.subList(index - 1, from.size()));
+        return Bridge.isTornBefore(new ListedEntries(mixed, List.of()), index);
+    }
+
     /** Returns how many readable entries were replaced for each range. */
     private long bridgeRandomDamage(Random random) throws IOException {
         List<Entry> entries = RandomWorkload.entries(random, 1_500);

@@ -65,7 +65,7 @@ final class JournalSurvey {
                 Stream.of(database, stored)
                         .flatMap(position -> position.journalId().stream())
                         .toList();
-        files = JournalFiles.in(data.journal(), preferred);
+        files = JournalFiles.in(data.journal(), preferred).findingTearsBy(Bridge::isTornBefore);
         base =
                 files.journal()
                         .flatMap(id -> JournalBase.of(data, stored, id, files.hasFirstEntry()));
@@ -262,13 +262,11 @@ final class JournalSurvey {
         try {
             replay.run();
             return Optional.empty();
-        } catch (JournalException | UserException e) {
-            return Optional.of(e.getMessage());
-        } catch (StoreException e) {
-            return switch (e.reason()) {
-                case FULL, FAILED, BUSY -> throw e;
-                default -> Optional.of(e.fault());
-            };
+        } catch (JournalException | UserException | StoreException e) {
+            if (StoreException.mayPass(e)) {
+                throw e;
+            }
+            return Optional.of(e instanceof StoreException store ? store.fault() : e.getMessage());
         }
     }
 
