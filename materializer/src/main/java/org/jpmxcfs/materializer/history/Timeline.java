@@ -2,20 +2,23 @@ package org.jpmxcfs.materializer.history;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.RecordPosition;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
@@ -24,6 +27,7 @@ import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.ContentSource;
 import org.jpmxcfs.materializer.tree.LockTable;
+import org.jpmxcfs.materializer.tree.OpenTransfer;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.jpmxcfs.materializer.views.LogLine;
@@ -77,7 +81,8 @@ public final class Timeline implements AutoCloseable {
     public static Timeline open(
             EntrySource entries, UUID journalId, Path baseFile, Path indexDirectory)
             throws IOException {
-        DatabaseReader base = Files.exists(baseFile) ? DatabaseReader.openFrozen(baseFile) : null;
+        DatabaseReader base =
+                SystemError.exists(baseFile) ? DatabaseReader.openFrozen(baseFile) : null;
         try {
             DatabasePosition start = base == null ? DatabasePosition.NONE : base.position();
             long reached = start.appliedIndex();
@@ -510,6 +515,61 @@ public final class Timeline implements AutoCloseable {
             throw new UserException(
                     "entry %d is outside the retained history (%d to %d)"
                             .formatted(index, baseIndex(), lastIndex));
+        }
+    }
+
+    /**
+     * Rejects an entry within a gap that damage has left. A replay gives the tree before the gap
+     * there, which is not the one that the node served.
+     */
+    public void requireKnown(long index) throws IOException {
+        requireHeld(index);
+        OptionalLong end =
+                index == baseIndex() || index == baseIndex || index == lastIndex
+                        ? OptionalLong.empty()
+                        : (isArchived(index) ? archive : this).endOfGapWith(index);
+        if (end.isPresent()) {
+            throw new UserException(
+                    "the history has a gap there, which ends at entry %d; 'jpmxcfs history' shows the changes before and after it"
+                            .formatted(end.getAsLong()));
+        }
+    }
+
+    /** The entry that ends a gap, if the tree after this earlier entry is lost with it. */
+    private OptionalLong endOfGapWith(long index) throws IOException {
+        RecordPosition near = isArchive() ? null : historyIndex.placeBehind(checkpointUpTo(index));
+        try (JournalReader reader = entries.reader(index, near)) {
+            Entry entry = reader.next();
+            if (reader instanceof ArchivedEntries.Reader archived && archived.lack().isPresent()) {
+                return entry.index() > index
+                        ? OptionalLong.of(entry.index())
+                        : OptionalLong.empty();
+            }
+            while (entry != null && Bridge.isPadding(entry)) {
+                entry = reader.next();
+            }
+            if (entry == null || !isPartOfBridge(entry)) {
+                return OptionalLong.empty();
+            }
+            while (entry != null && !(entry.mutation() instanceof Transfer.Committed)) {
+                entry = entry.mutation() instanceof Transfer ? reader.next() : null;
+            }
+            return entry == null ? OptionalLong.empty() : OptionalLong.of(entry.index());
+        }
+    }
+
+    /** False for a commit. A bridge that has only a commit stands for no change. */
+    private boolean isPartOfBridge(Entry entry) throws IOException {
+        if (entry.mutation() instanceof Transfer.Begun begun) {
+            return Bridge.isBegunBy(begun);
+        }
+        if (!(entry.mutation() instanceof Transfer)
+                || entry.mutation() instanceof Transfer.Committed) {
+            return false;
+        }
+        try (Replayer replayer = at(entry.index(), ProgressListener.NONE)) {
+            OpenTransfer open = replayer.tree().openTransfer();
+            return open != null && Bridge.isBegunBy(open.begun());
         }
     }
 

@@ -51,12 +51,16 @@ public record Moment(OptionalLong asIndex, Optional<Instant> asTime, Optional<Ch
                 .orElseGet(asIndex::getAsLong);
     }
 
-    /** The index of the last entry at this moment, which must be in reach of the history. */
+    /** The index of the last entry at this moment, whose tree the history must know. */
     public long index(Timeline timeline) throws IOException {
-        if (asTime.isPresent()) {
-            return timeline.indexAt(asTime.get().toEpochMilli());
+        long index =
+                asTime.isPresent()
+                        ? timeline.indexAt(asTime.get().toEpochMilli())
+                        : asIndex.getAsLong();
+        timeline.requireKnown(index);
+        if (asTime.isPresent() && index < timeline.lastIndex()) {
+            timeline.requireKnown(index + 1); // a gap has the time of its end
         }
-        timeline.requireHeld(asIndex.getAsLong());
-        return asIndex.getAsLong();
+        return index;
     }
 }

@@ -339,6 +339,7 @@ public final class HistoryReader implements AutoCloseable {
     public List<FileDifference> differencesOf(Change change) throws IOException {
         return readPast(
                 past -> {
+                    past.timeline().requireKnown(change.head().number());
                     List<FileDifference> files = new ArrayList<>();
                     ChangeContents.forEach(
                             past.timeline(),

@@ -63,7 +63,7 @@ public final class UndoPlanner {
      * The same for a change of a guest, as a whole, or for what a change did at or below a path.
      */
     public UndoPlan of(long number, Subject subject) throws IOException {
-        past.timeline().requireHeld(number);
+        past.timeline().requireKnown(number);
         Optional<Change> whole = view.unabridged(number);
         Optional<Change> part = Optional.empty();
         if (whole.isPresent()) {
@@ -104,7 +104,7 @@ public final class UndoPlanner {
                     "there is no change %d yet; 'jpmxcfs history' lists the changes"
                             .formatted(number));
         }
-        past.timeline().requireHeld(number);
+        past.timeline().requireKnown(number);
         return view.unabridged(number)
                 .orElseThrow(
                         () ->
