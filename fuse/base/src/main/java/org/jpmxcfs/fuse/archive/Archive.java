@@ -1,12 +1,10 @@
 package org.jpmxcfs.fuse.archive;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.JournalException;
@@ -30,7 +27,6 @@ import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
-import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.Materializer;
@@ -118,6 +114,7 @@ public final class Archive implements AutoCloseable {
 
     // Guarded by the base's lock.
     private boolean isClosed;
+    private boolean isBaseGivenUp; // on a full disk
     private ChronicleJournal records; // null until something is written, and after a failure
     private AuditChain chain; // null with the records
     private volatile long recordedMillis; // when the journal got the entry that is being archived
@@ -149,7 +146,7 @@ public final class Archive implements AutoCloseable {
         this.checkNote = new CheckNote(files);
     }
 
-    /** Passes on a sentence about each file that had to be set aside, instead of logging it. */
+    /** Passes on a sentence about each file that was lost or set aside, instead of logging it. */
     public Archive reportingTo(Consumer<String> receiver) {
         losses = receiver;
         return this;
@@ -369,10 +366,15 @@ public final class Archive implements AutoCloseable {
                 Backups.copyWhole(journalBase, files.base()); // the journal has all changes
             }
         }
-        LOG.warn(
-                "{} was missing; the history begins after entry {}",
-                files.base(),
-                DatabasePosition.indexOf(files.base()));
+        String loss =
+                "%s was missing, so the history begins after entry %d"
+                        .formatted(files.base(), DatabasePosition.indexOf(files.base()));
+        if (isBaseGivenUp) {
+            LOG.warn(loss); // the full disk has its own warning
+        } else {
+            losses.accept(loss);
+        }
+        isBaseGivenUp = false;
         readState();
     }
 
@@ -533,7 +535,7 @@ public final class Archive implements AutoCloseable {
                     try (Timeline source = openJournal();
                             OpenArchive open = openBefore(source)) {
                         if (open.matches(journal)) {
-                            trees.storeDue(open, source, (done, all) -> requireTime(shouldStop));
+                            trees.storeDue(open, source, StoppedException.when(shouldStop));
                         }
                     }
                     return true;
@@ -553,7 +555,8 @@ public final class Archive implements AutoCloseable {
         trees.deleteDamaged();
         List<ArchiveCheck.Fault> faults;
         try (Timeline source = openJournal()) {
-            faults = checkBefore(source).faults(record -> requireTime(shouldStop));
+            ProgressListener progress = StoppedException.when(shouldStop);
+            faults = checkBefore(source).faults(record -> progress.advance(record, record));
         }
         List<Path> damaged = faults.stream().map(ArchiveCheck.Fault::file).distinct().toList();
         // A reader that has asked for the check may have seen a gap that is gone.
@@ -589,17 +592,6 @@ public final class Archive implements AutoCloseable {
         }
     }
 
-    private static final class StoppedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
-
-    /** Ends the present {@link #attempt}. */
-    private static void requireTime(BooleanSupplier shouldStop) {
-        if (shouldStop.getAsBoolean()) {
-            throw new StoppedException();
-        }
-    }
-
     // --- deleting -------------------------------------------------------------------------------
 
     /** The first entry of the journal in a record or after it; 0 if that cannot be read. */
@@ -631,8 +623,7 @@ public final class Archive implements AutoCloseable {
                         // Up to that entry itself, since its skip may begin in an earlier segment.
                         long index = Math.min(lastIndex(), open.entries().firstIndexFrom(record));
                         if (index > open.timeline().baseIndex()
-                                && !open.advanceBase(
-                                        index, (done, all) -> requireTime(shouldStop))) {
+                                && !open.advanceBase(index, StoppedException.when(shouldStop))) {
                             return false;
                         }
                     }
@@ -660,63 +651,22 @@ public final class Archive implements AutoCloseable {
         long[] firstIndex = {0};
         attempt(
                 () -> {
-                    long lacking = bytes - sizeOf(HistoryIndex.in(files.records()));
+                    long lacking = bytes - files.indexBytes();
                     indexer.dropAll();
                     if (lacking > 0) {
-                        firstIndex[0] = deleteOldest(lacking);
+                        closeRecords();
+                        readState();
+                        isBaseGivenUp = true;
+                        firstIndex[0] =
+                                files.reclaimOldest(
+                                                state.orElseThrow().records().segments(), lacking)
+                                        .orElse(journal.firstIndex());
+                        trees.reset();
                     }
                     readState();
                     return true;
                 });
         return firstIndex[0] == 0 ? OptionalLong.empty() : OptionalLong.of(firstIndex[0]);
-    }
-
-    private static long sizeOf(Path directory) {
-        File[] all = directory.toFile().listFiles();
-        return all == null ? 0 : Stream.of(all).mapToLong(File::length).sum();
-    }
-
-    private long deleteOldest(long bytes) throws IOException {
-        closeRecords();
-        readState();
-        List<SegmentStat> segments = state.orElseThrow().records().segments();
-        long freedBytes = files.base().toFile().length();
-        int count = 0;
-        for (WholeTree first : WholeTree.listIn(files.trees())) {
-            while (count + 1 < segments.size()
-                    && segments.get(count + 1).firstIndex() <= first.record()) {
-                freedBytes += segments.get(count++).diskBytes();
-            }
-            if (freedBytes >= bytes) {
-                DiskSpace.reclaim(files.base()); // first: without it, readers begin with a tree
-                for (SegmentStat segment : segments.subList(0, count)) {
-                    DiskSpace.reclaim(segment.file());
-                }
-                trees.delete(tree -> tree.record() < first.record());
-                return first.index() + 1;
-            }
-            freedBytes += first.diskBytes();
-        }
-        discardFiles();
-        return journal.firstIndex();
-    }
-
-    /** Deletes the whole archive, and frees its space even if other processes have it open. */
-    private void discardFiles() throws IOException {
-        closeRecords();
-        // The newest segment first, so that a crash leaves a shorter archive, or none.
-        if (Files.exists(config.directory())) {
-            try (Stream<Path> segments = Files.list(config.directory())) {
-                for (Path file :
-                        segments.filter(Files::isRegularFile)
-                                .sorted(Comparator.reverseOrder())
-                                .toList()) {
-                    DiskSpace.reclaim(file);
-                }
-            }
-        }
-        FileTree.delete(files.directory());
-        state = Optional.empty();
     }
 
     // --- redactions -----------------------------------------------------------------------------

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.archive;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -7,16 +8,22 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.chronicle.SystemError;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.archive.WholeTree;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
 
 /** The files of the archive of a journal, and its small notes. Each note may be lost. */
@@ -55,6 +62,56 @@ public record ArchiveFiles(Path journalDirectory) {
         files.add(redactedTreesNote());
         WholeTree.listIn(trees()).forEach(tree -> files.add(tree.file()));
         return files;
+    }
+
+    // --- a full disk ----------------------------------------------------------------------------
+
+    long indexBytes() {
+        File[] all = HistoryIndex.in(records()).toFile().listFiles();
+        return all == null ? 0 : Stream.of(all).mapToLong(File::length).sum();
+    }
+
+    /**
+     * Deletes the history before the first whole tree that frees so much space, even if other
+     * processes have those files open.
+     *
+     * @param segments of the records, which must be closed
+     * @return the first entry that is left; empty if the whole archive had to be deleted
+     */
+    OptionalLong reclaimOldest(List<SegmentStat> segments, long bytes) throws IOException {
+        List<WholeTree> trees = WholeTree.listIn(trees());
+        long freedBytes = base().toFile().length();
+        int count = 0;
+        for (WholeTree first : trees) {
+            while (count + 1 < segments.size()
+                    && segments.get(count + 1).firstIndex() <= first.record()) {
+                freedBytes += segments.get(count++).diskBytes();
+            }
+            if (freedBytes >= bytes) {
+                DiskSpace.reclaim(base()); // first: without it, readers begin with a tree
+                for (SegmentStat segment : segments.subList(0, count)) {
+                    DiskSpace.reclaim(segment.file());
+                }
+                for (WholeTree earlier : trees.subList(0, trees.indexOf(first))) {
+                    Files.delete(earlier.file());
+                }
+                return OptionalLong.of(first.index() + 1);
+            }
+            freedBytes += first.diskBytes();
+        }
+        reclaimAll();
+        return OptionalLong.empty();
+    }
+
+    private void reclaimAll() throws IOException {
+        // The newest segment first, so that a crash leaves a shorter archive, or none.
+        try (Stream<Path> all = Files.list(records())) {
+            for (Path file :
+                    all.filter(Files::isRegularFile).sorted(Comparator.reverseOrder()).toList()) {
+                DiskSpace.reclaim(file);
+            }
+        }
+        FileTree.delete(directory());
     }
 
     // --- gaps -----------------------------------------------------------------------------------

@@ -10,6 +10,7 @@ import java.util.UUID;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.ArchivedEntries;
@@ -159,7 +160,10 @@ public record OpenArchive(
                 || archived.mutation()
                         instanceof Transfer.Committed // that of a gap has no original
                 || (archived.timeMillis() == original.timeMillis()
-                        && archived.origin() == original.origin());
+                        && archived.origin() == original.origin()
+                        && (archived.mutation() instanceof Mutation.TermOpened // for an omitted one
+                                || original.mutation() instanceof Transfer.Committed // of a bridge
+                                || archived.mutation().kind() == original.mutation().kind()));
     }
 
     @Override

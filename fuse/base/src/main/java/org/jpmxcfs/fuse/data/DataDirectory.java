@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.archive.ArchiveFiles;
 import org.jpmxcfs.fuse.machine.DaemonUser;
@@ -60,6 +61,35 @@ public record DataDirectory(Path path) {
             Files.write(damageMark(), new byte[0]);
         } catch (IOException readOnlyOrFull) {
             // The reader's own error names the file and the remedy.
+        }
+    }
+
+    /** Holds what {@code journal verify} has found, until a repair or the next check. */
+    public Path damageNote() {
+        return journal().resolve(".damage-found");
+    }
+
+    /** Stores the findings of a check for {@code health}. Unlike a mark, it starts no repair. */
+    public void noteFindings(List<String> findings) {
+        try {
+            if (findings.isEmpty()) {
+                Files.deleteIfExists(damageNote());
+            } else {
+                Files.writeString(damageNote(), findings.get(0));
+            }
+        } catch (IOException readOnlyOrFull) {
+            // The check itself has printed them.
+        }
+    }
+
+    /** The {@link #damageNote} with its remedy. */
+    public Optional<String> foundDamage() {
+        try {
+            return Optional.of(
+                    "'jpmxcfs journal verify' has found damage (%s): put the file back from a backup and verify again, or stop the daemon and run 'jpmxcfs journal repair'"
+                            .formatted(Files.readString(damageNote())));
+        } catch (IOException none) {
+            return Optional.empty();
         }
     }
 

@@ -69,6 +69,9 @@ final class JournalRepair {
             fill(verdict.facts().filled(), examination.bridges(), marks);
         }
         files.continueAfter(verdict.openGaps(), verdict.journalEnd());
+        if (verdict.openGaps().isEmpty()) {
+            data.noteFindings(List.of());
+        }
         if (!ReadOnlyJournal.isIn(data.journal())) {
             DatedCopy.put(data.base(), now).ifPresent(kept::add);
         }

@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import org.jpmxcfs.fuse.archive.StoppedException;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.Bridge;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.slf4j.Logger;
@@ -38,11 +41,6 @@ final class BaseKeeper {
         this.isGivenUp = Files.notExists(base);
     }
 
-    /** Ends a replay that took too long. */
-    private static final class ReplayInterruptedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
-
     /**
      * Advances the base to an entry, and returns the entry that it has reached. A base never lies
      * within a transfer, so that may be an earlier one.
@@ -57,7 +55,7 @@ final class BaseKeeper {
             if (!hasBaseAt(index)) {
                 replayTo(index, shouldStop);
             }
-        } catch (ReplayInterruptedException e) {
+        } catch (StoppedException e) {
             if (!mayWait.getAsBoolean()) {
                 copyPresentTree(
                         "new journal entries arrive faster than old ones can be merged into base.db");
@@ -80,17 +78,20 @@ final class BaseKeeper {
     }
 
     private void replayTo(long index, BooleanSupplier shouldStop) throws IOException {
-        DatabaseRebuild.run(
-                base,
-                base,
-                journal,
-                journal.id(),
-                index,
-                (done, all) -> {
-                    if (shouldStop.getAsBoolean()) {
-                        throw new ReplayInterruptedException();
-                    }
-                });
+        // No later replay could notice it.
+        if (index >= journal.firstIndex() && Bridge.isTornBefore(journal, index + 1)) {
+            throw Bridge.tornAt(index + 1);
+        }
+        ProgressListener progress = StoppedException.when(shouldStop);
+        try {
+            DatabaseRebuild.run(base, base, journal, journal.id(), index, progress);
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.DAMAGED) {
+                throw e;
+            }
+            // SQLite reports a single failed read as damage, for which the caller gives up history.
+            DatabaseRebuild.run(base, base, journal, journal.id(), index, progress);
+        }
     }
 
     /** Makes the present state the base, which has all entries that are about to be dropped. */

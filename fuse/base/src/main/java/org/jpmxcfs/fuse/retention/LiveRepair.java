@@ -5,10 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.archive.BridgedPeriod;
+import org.jpmxcfs.fuse.archive.StoppedException;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.log.EntryRange;
@@ -26,7 +31,9 @@ import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,17 +54,20 @@ final class LiveRepair {
     private final DataDirectory data;
     private final ChronicleJournal journal;
     private final Materializer materializer;
+    private final Archive archive;
     private final HistoryIndexer indexing;
     private final JournalPeers peers;
     private final InstantSource clock;
     private final LongSupplier nanoTime;
     private long nextAttemptNanos;
-    private String warned = "";
+    private volatile boolean mayHaveBridge; // whose changes the archive has
+    private volatile String obstacle = "";
 
     LiveRepair(
             DataDirectory data,
             ChronicleJournal journal,
             Materializer materializer,
+            Archive archive,
             HistoryIndexer indexing,
             JournalPeers peers,
             InstantSource clock,
@@ -65,16 +75,32 @@ final class LiveRepair {
         this.data = data;
         this.journal = journal;
         this.materializer = materializer;
+        this.archive = archive;
         this.indexing = indexing;
         this.peers = peers;
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.nextAttemptNanos = nanoTime.getAsLong();
+        this.mayHaveBridge = hasKeptSegments(data);
     }
 
-    /** Whether a reader has met damage. Any thread. */
+    /** A start, an earlier release or a daemon that was killed may have left a bridge. */
+    private static boolean hasKeptSegments(DataDirectory data) {
+        try {
+            return data.archive().exists() && !JournalFiles.keptIn(data.journal()).isEmpty();
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** Whether a reader has met damage, or the archive may have to serve a bridge. Any thread. */
     boolean isRequested() {
-        return Files.exists(data.damageMark());
+        return mayHaveBridge || Files.exists(data.damageMark());
+    }
+
+    /** Why damage that a reader has met is still there; otherwise empty. Any thread. */
+    String trouble() {
+        return Files.exists(data.damageMark()) ? obstacle : "";
     }
 
     /**
@@ -88,34 +114,34 @@ final class LiveRepair {
             return;
         }
         try {
-            repair(
-                    (done, all) -> {
-                        if (shouldStop.getAsBoolean()) {
-                            throw new StoppedException();
-                        }
-                    });
-            Files.deleteIfExists(data.damageMark());
-            warned = "";
+            if (Files.exists(data.damageMark())) {
+                repair(shouldStop);
+                Files.deleteIfExists(data.damageMark());
+            }
+            if (mayHaveBridge) {
+                leaveToArchive(shouldStop);
+            }
+            obstacle = "";
         } catch (StoppedException stopped) {
             LOG.debug("the repair of the journal gives way to other work");
         } catch (IOException | RuntimeException e) {
             long now = nanoTime.getAsLong();
             nextAttemptNanos = now + Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * (now - startNanos));
-            String reason = FailureText.of(e);
-            if (!reason.equals(warned)) {
-                warned = reason;
-                LOG.warn("the journal is damaged, and cannot be repaired yet: {}", reason);
+            String reason =
+                    "the journal is damaged, and cannot be repaired yet: " + FailureText.of(e);
+            if (!reason.equals(obstacle)) {
+                obstacle = reason;
+                LOG.warn(reason);
             }
         }
     }
 
-    private static final class StoppedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
-
-    private void repair(ProgressListener progress) throws IOException {
+    private void repair(BooleanSupplier shouldStop) throws IOException {
+        ProgressListener progress = StoppedException.when(shouldStop);
         long firstIndex = journal.firstIndex();
-        JournalFiles files = JournalFiles.in(data.journal(), List.of(journal.id()));
+        JournalFiles files =
+                JournalFiles.in(data.journal(), List.of(journal.id()))
+                        .findingTearsBy(Bridge::isTornBefore);
         JournalInventory found =
                 files.check(
                         journal.config().withCoveredIndex(-1),
@@ -125,10 +151,7 @@ final class LiveRepair {
         if (gaps.isEmpty() && found.unusable().isEmpty()) {
             return;
         }
-        if (!found.unusable().isEmpty()
-                || gaps.stream().anyMatch(gap -> gap.kind() == Damage.Kind.MISSING)) {
-            throw new IOException("a whole segment is unusable; restart the daemon");
-        }
+        requireAllSegments(found);
         requireEnded(files, gaps, List.of());
         List<Bridge> bridges = plan(gaps, progress);
         List<EntryRange> replaced = bridges.stream().map(Bridge::entries).toList();
@@ -136,6 +159,7 @@ final class LiveRepair {
         if (!replaced.isEmpty()) {
             withholdUpTo(replaced.get(replaced.size() - 1).last());
         }
+        List<Path> kept = new ArrayList<>();
         materializer.baseLock().lock();
         try {
             journal.repairEnded(
@@ -144,7 +168,12 @@ final class LiveRepair {
                             throw new IOException("old entries were deleted meanwhile");
                         }
                         indexing.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
-                        files.fill(gaps, replaced, Bridge.substitutes(bridges), clock.instant());
+                        kept.addAll(
+                                files.fill(
+                                        gaps,
+                                        replaced,
+                                        Bridge.substitutes(bridges),
+                                        clock.instant()));
                     });
         } finally {
             materializer.baseLock().unlock();
@@ -152,7 +181,65 @@ final class LiveRepair {
         if (!bridges.isEmpty()) {
             DerivedDatabase.discard(data.view()); // it may have changes that a bridge has replaced
         }
-        LossNote.report(data, describe(gaps, bridges), clock.instant());
+        mayHaveBridge |= !bridges.isEmpty();
+        long archivedIndex = 0;
+        try {
+            archivedIndex = mayHaveBridge ? leaveToArchive(shouldStop) : 0;
+        } finally {
+            LossNote.report(data, describe(gaps, bridges, archivedIndex, kept), clock.instant());
+            data.noteFindings(List.of());
+        }
+    }
+
+    private static void requireAllSegments(JournalInventory found) throws IOException {
+        Optional<String> fault =
+                found.unusable().stream()
+                        .map(file -> file + " cannot be used")
+                        .findFirst()
+                        .or(
+                                () ->
+                                        found.gaps().stream()
+                                                .filter(gap -> gap.kind() == Damage.Kind.MISSING)
+                                                .map(Gap::sentence)
+                                                .findFirst());
+        if (fault.isPresent()) {
+            throw new IOException(
+                    fault.get() + "; put the file back from a backup, or restart the daemon");
+        }
+    }
+
+    /** Returns the entry up to which the archive now serves the history; 0 if nothing changes. */
+    private long leaveToArchive(BooleanSupplier shouldStop) throws IOException {
+        long baseIndex = 0;
+        materializer.baseLock().lock();
+        try {
+            if (data.archive().exists()) {
+                // The present tree has no placeholders.
+                materializer.flush();
+                long last = materializer.flushedIndex();
+                journal.sync(last);
+                ProgressListener progress = StoppedException.when(shouldStop);
+                archive.load();
+                while (archive.lastIndex() < last && archive.advance(shouldStop)) {
+                    progress.advance(archive.lastIndex(), last);
+                }
+                BridgedPeriod period =
+                        new BridgedPeriod(data.archive(), data.base(), journal, journal.id());
+                if (period.leaveToArchive(last, progress)) {
+                    DerivedDatabase.discard(data.view()); // it may have read placeholders
+                    baseIndex = DatabasePosition.indexOf(data.base());
+                }
+            }
+        } catch (IOException e) {
+            if (StoreException.mayPass(e)) {
+                throw e;
+            }
+            LOG.debug("the archive cannot serve the repaired entries", e);
+        } finally {
+            materializer.baseLock().unlock();
+        }
+        mayHaveBridge = false;
+        return baseIndex;
     }
 
     private void requireEnded(JournalFiles files, List<Gap> gaps, List<EntryRange> replaced)
@@ -193,10 +280,11 @@ final class LiveRepair {
         }
     }
 
-    private static String describe(List<Gap> gaps, List<Bridge> bridges) {
+    private static String describe(
+            List<Gap> gaps, List<Bridge> bridges, long archivedIndex, List<Path> kept) {
         String lost =
                 bridges.stream()
-                        .filter(Bridge::isLoss)
+                        .filter(bridge -> bridge.isLoss() && bridge.lastIndex() > archivedIndex)
                         .map(bridge -> bridge.entries().text())
                         .collect(Collectors.joining(" and "));
         String files =
@@ -204,9 +292,13 @@ final class LiveRepair {
                         .map(gap -> gap.file().toString())
                         .distinct()
                         .collect(Collectors.joining(", "));
-        return "there was damage in %s, which has been repaired; %s, and the former files are kept as *.damaged-DATE"
+        return "there was damage in %s, which has been repaired; %s, and the rewritten files are backed up as %s"
                 .formatted(
                         files,
-                        lost.isEmpty() ? "no change is lost" : "the history has a gap at " + lost);
+                        lost.isEmpty() ? "no change is lost" : "the history has a gap at " + lost,
+                        kept.stream()
+                                .map(file -> file.getFileName().toString())
+                                .sorted()
+                                .collect(Collectors.joining(", ")));
     }
 }

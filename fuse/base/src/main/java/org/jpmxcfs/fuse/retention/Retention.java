@@ -35,8 +35,7 @@ public final class Retention implements AutoCloseable {
     private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    private static final int REPLAY_PART_ENTRIES = 4_096;
+    private static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5); // between rests
 
     private final History history;
     private final ChronicleJournal journal;
@@ -66,8 +65,7 @@ public final class Retention implements AutoCloseable {
     private boolean areLimitsStored = true; // false from announce() until they are in force
     private boolean isGuarding; // the thread is started
     private boolean isQuiet; // no segment has begun during the last rest
-    private int replayedCount;
-    private long replayPartNanos; // when the present part of a replay began
+    private long restedNanos; // when the last rest ended
 
     public Retention(
             History history,
@@ -92,7 +90,9 @@ public final class Retention implements AutoCloseable {
         this.losses = new HistoryLosses(data, archive, journal, clock);
         this.fullDisk =
                 new FullDisk(data, journal, archive, base, indexing, losses, peers, nanoTime);
-        this.repair = new LiveRepair(data, journal, materializer, indexing, peers, clock, nanoTime);
+        this.repair =
+                new LiveRepair(
+                        data, journal, materializer, archive, indexing, peers, clock, nanoTime);
     }
 
     /**
@@ -139,7 +139,7 @@ public final class Retention implements AutoCloseable {
     /** Drops old segments; returns whether it did, so that more may be due. */
     public boolean drop() throws IOException {
         begunSegments.set(0);
-        replayPartNanos = System.nanoTime();
+        restedNanos = System.nanoTime();
         archive.load();
         losses.watchArchive();
         if (!DiskLimits.isFull(data)) {
@@ -188,8 +188,7 @@ public final class Retention implements AutoCloseable {
 
     /** Archives some entries, as long as the disk has space for them; returns whether it did. */
     private boolean archiveWithinSpace() {
-        return hasDerivedSpace()
-                && archive.advance(() -> restAndShouldStop() || !hasDerivedSpace());
+        return hasDerivedSpace() && archive.advance(() -> shouldStop() || !hasDerivedSpace());
     }
 
     private boolean hasDerivedSpace() {
@@ -222,8 +221,8 @@ public final class Retention implements AutoCloseable {
             return false;
         }
         storeTrees(); // while the journal can still supply what a damaged archive lacks
-        replayPartNanos = System.nanoTime();
-        long reached = base.advanceTo(first - 1, this::shouldStopReplay, this::mustYield);
+        restedNanos = System.nanoTime();
+        long reached = base.advanceTo(first - 1, this::shouldStop, this::mustYield);
         long drop = Math.min(first, journal.firstIndexAfterDrop(reached + 1));
         if (drop <= before) {
             return false;
@@ -253,7 +252,7 @@ public final class Retention implements AutoCloseable {
         long wanted = plan.firstWantedRecord(records.get(), keptArchiveBytes);
         // It goes on even if the journal passes its limit, or the archive would never shrink.
         if (wanted <= records.get().firstIndex()
-                || !archive.dropBefore(wanted, () -> shouldStopReplay() && mustYield())) {
+                || !archive.dropBefore(wanted, () -> shouldStop() && mustYield())) {
             return false;
         }
         long first = archive.firstIndexFrom(wanted);
@@ -298,20 +297,18 @@ public final class Retention implements AutoCloseable {
         return closedBytes + begunSegments.get() * history.segmentBytes() > bytesMax;
     }
 
-    /** Is asked after each entry of a replay, and rests now and then. */
-    private boolean shouldStopReplay() {
-        replayedCount++;
-        return replayedCount % REPLAY_PART_ENTRIES == 0
-                ? restAndShouldStop()
-                : mustYield() || isPastLimit();
-    }
-
-    /** Rests as long as the work since the last call took, to use half of one processor at most. */
-    private boolean restAndShouldStop() {
-        if (!hasSegmentBegun()) {
-            task.rest(System.nanoTime() - replayPartNanos);
+    /**
+     * Is asked after each bit of long work. It rests as long as the work since the last rest took,
+     * to use half of one processor at most.
+     */
+    private boolean shouldStop() {
+        long workedNanos = System.nanoTime() - restedNanos;
+        if (workedNanos >= WORK_NANOS_MIN) {
+            if (!hasSegmentBegun()) {
+                task.rest(workedNanos);
+            }
+            restedNanos = System.nanoTime();
         }
-        replayPartNanos = System.nanoTime();
         return mustYield() || isPastLimit();
     }
 
@@ -348,9 +345,9 @@ public final class Retention implements AutoCloseable {
 
     /** Repairs the journal if a reader has met damage. */
     public void repairJournal() {
-        replayPartNanos = System.nanoTime();
+        restedNanos = System.nanoTime();
         if (repair.isRequested() && !fullDisk.isSpaceAwaited() && hasDerivedSpace()) {
-            repair.runIfDue(this::shouldStopReplay);
+            repair.runIfDue(this::shouldStop);
         }
     }
 
@@ -372,7 +369,7 @@ public final class Retention implements AutoCloseable {
 
     /** Checks the archive, and stores its whole trees, as far as either is due. */
     private void protectArchive() {
-        replayPartNanos = System.nanoTime();
+        restedNanos = System.nanoTime();
         if (hasDerivedSpace() && !hasSegmentBegun()) {
             archive.check(clock.instant(), this::shouldPostpone);
         }
@@ -387,7 +384,7 @@ public final class Retention implements AutoCloseable {
 
     /** Work that can wait must not let a journal that grows fast pass its limit. */
     private boolean shouldPostpone() {
-        return hasSegmentBegun() || shouldStopReplay();
+        return hasSegmentBegun() || shouldStop();
     }
 
     /** Makes a part of the history's index if one is due; returns whether another may be. */
@@ -412,7 +409,7 @@ public final class Retention implements AutoCloseable {
 
     /** Archives some entries if that is due; returns whether it did. */
     boolean advanceArchive() {
-        replayPartNanos = System.nanoTime();
+        restedNanos = System.nanoTime();
         return (archive.isUrgent() || (isQuiet && archive.isDue()))
                 && !fullDisk.isSpaceAwaited()
                 && archiveWithinSpace();
@@ -442,12 +439,16 @@ public final class Retention implements AutoCloseable {
     }
 
     /**
-     * When history was last deleted for lack of space, for a day; otherwise what lower limits are
-     * about to delete. Any thread.
+     * Damage that is still in the journal; otherwise when history was last deleted for lack of
+     * space, for a day; otherwise what lower limits are about to delete. Any thread.
      */
     public String loss() {
         LimitChange coming = lowered;
-        return losses.warning().orElse(coming == null ? "" : coming.warning());
+        return Optional.of(repair.trouble())
+                .filter(reason -> !reason.isEmpty())
+                .or(data::foundDamage)
+                .or(losses::warning)
+                .orElse(coming == null ? "" : coming.warning());
     }
 
     private void warn(String reason) {

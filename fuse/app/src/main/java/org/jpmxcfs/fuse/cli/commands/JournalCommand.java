@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.archive.ArchiveCheck;
+import org.jpmxcfs.fuse.archive.BridgedPeriod;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
@@ -41,6 +42,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -211,7 +213,7 @@ public final class JournalCommand extends CommandGroup {
             description = "Check every entry; exit status 1 if one is damaged.",
             footer = "  jpmxcfs journal verify && echo intact")
     void verify(@Mixin NodeDirOption dataDir, @Mixin JsonOption json) throws IOException {
-        DataDirectory data = dataDir.withJournal();
+        DataDirectory data = dataDir.withOwnJournal();
         NextStart next;
         try (ProgressLine progress = ProgressLine.on(err(), "reading the journal")) {
             next = NextStart.ofFiles(data, Examination.Depth.WHOLE, progress);
@@ -219,6 +221,7 @@ public final class JournalCommand extends CommandGroup {
             // The verdict needs temporary space and the node's other files; the checksums do not.
             next = NextStart.unknown(firstDamage(data).stream().toList(), FailureText.of(e));
         }
+        data.noteFindings(next.findings());
         boolean isIntact = next.findings().isEmpty();
         String verdict = isIntact ? "intact" : next.outcome();
         if (json.isWanted()) {
@@ -282,6 +285,8 @@ public final class JournalCommand extends CommandGroup {
             if (isRepaired) {
                 requireIntact(data);
             }
+            data.noteFindings(List.of());
+            leaveToArchive(data, progress);
             boolean isIntact = findings.isEmpty();
             text.println(
                     data.journal()
@@ -296,6 +301,27 @@ public final class JournalCommand extends CommandGroup {
                             isRepaired,
                             isIntact ? null : String.join("; ", findings),
                             kept.stream().map(Path::toString).toList()));
+        }
+    }
+
+    /** Also for a bridge of an earlier repair. */
+    private static void leaveToArchive(DataDirectory data, ProgressLine progress)
+            throws IOException {
+        if (!data.archive().exists() || !StoredHistory.isIn(data)) {
+            return;
+        }
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            BridgedPeriod period =
+                    new BridgedPeriod(
+                            data.archive(),
+                            data.base(),
+                            stored.finalEntries(),
+                            stored.journal().id());
+            if (period.leaveToArchive(Long.MAX_VALUE, progress)) {
+                DerivedDatabase.discard(data.view());
+            }
+        } finally {
+            progress.clear();
         }
     }
 

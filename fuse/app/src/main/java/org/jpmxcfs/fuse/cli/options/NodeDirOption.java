@@ -1,9 +1,12 @@
 package org.jpmxcfs.fuse.cli.options;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,6 +55,21 @@ public final class NodeDirOption {
 
     public DataDirectory withJournal() throws UserException {
         return DataDirOption.requireJournal(find());
+    }
+
+    /**
+     * As {@link #withJournal}, but another node's mount never stands in for this machine's stopped
+     * node, which {@code journal repair} would choose.
+     */
+    public DataDirectory withOwnJournal() throws UserException {
+        boolean isChosen =
+                path != null
+                        || mount.given().isPresent()
+                        || MountPoints.above(HostedRun.workingDirectory()).isPresent();
+        DataDirectory usual = DataDirectory.usual();
+        return !isChosen && Files.isDirectory(usual.journal()) && !LiveMount.isLeftToPmxcfs()
+                ? DataDirOption.requireJournal(usual)
+                : withJournal();
     }
 
     /** The directory with the history of a path, which may lie in a mount. */
