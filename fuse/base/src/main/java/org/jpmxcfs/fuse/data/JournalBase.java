@@ -132,6 +132,11 @@ record JournalBase(Path file, long index) {
         if (isNew) {
             return Optional.empty();
         }
+        LossNote.write(
+                data,
+                "%s was %s, so the journal's history begins after entry %d"
+                        .formatted(data.base(), trouble, materializer.flushedIndex()),
+                clock.instant());
         return Optional.of(
                 "%s, the tree that the journal begins with, was %s. The history now begins after entry %d; earlier changes can no longer be shown.%s"
                         .formatted(
