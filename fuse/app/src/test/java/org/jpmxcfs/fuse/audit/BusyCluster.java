@@ -9,7 +9,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoredNode;
@@ -52,6 +55,7 @@ final class BusyCluster implements AutoCloseable {
     private final long[] requestIds = new long[NODE_COUNT + 1];
     private final List<Entry> recent = new ArrayList<>();
     private final List<String> passwords = new ArrayList<>(); // replaced, and not redacted yet
+    private final NavigableMap<Long, Map<String, String>> served = new TreeMap<>();
     private StoredNode node;
     private long timeMillis;
     private int redactionCount;
@@ -325,7 +329,33 @@ final class BusyCluster implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         recent.add(entry);
-        return node.materializer.apply(entry);
+        Outcome outcome = node.materializer.apply(entry);
+        Map<String, String> guests = guestsOf(tree());
+        if (!guests.equals(servedAt(entry.index()))) {
+            served.put(entry.index(), guests);
+        }
+        return outcome;
+    }
+
+    /** The files of the guests that the node has served after an entry, by their paths. */
+    Map<String, String> servedAt(long index) {
+        Map.Entry<Long, Map<String, String>> noted = served.floorEntry(index);
+        return noted == null ? Map.of() : noted.getValue();
+    }
+
+    static Map<String, String> guestsOf(Tree tree) {
+        Map<String, String> files = new TreeMap<>();
+        for (int id = FIRST_GUEST; id < FIRST_GUEST + GUEST_COUNT; id++) {
+            if (tree.guests().get(id) != null) {
+                String path = tree.guests().get(id).path().toString();
+                files.put(
+                        path,
+                        new String(
+                                PastState.content(tree, path).orElseThrow(),
+                                StandardCharsets.US_ASCII));
+            }
+        }
+        return files;
     }
 
     private Tree tree() {

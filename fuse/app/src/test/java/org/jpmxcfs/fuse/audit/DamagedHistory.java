@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,21 +25,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.archive.CheckNote;
 import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.cli.options.NodeHistory;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.LossNote;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.undo.UndoOptions;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /**
@@ -53,6 +70,10 @@ final class DamagedHistory {
 
     private static final Pattern LOST = Pattern.compile("entries (\\d+) to (\\d+)");
     private static final Pattern CHANGE = Pattern.compile("(?m)^ *(\\d+)  ([a-z]{8}) ");
+
+    private static final Pattern REFUSAL =
+            Pattern.compile("has a gap|removed from the history|journal verify");
+    private static final String PLAIN_GUEST = "memory: \\d+\\nname: g\\d\\n";
 
     /** The tree and the newest segment have their own test. */
     private static final Pattern OF_THE_TREE =
@@ -137,6 +158,9 @@ final class DamagedHistory {
             maintain(node);
             assertNamed(node, file);
             assertHistory(data, isOnlyCopy);
+            if (isOnlyCopy) {
+                assertServed(data, 0, /* isWhole= */ false);
+            }
             assertTrees(data, isOnlyCopy);
             boolean isRedactedFirst = random.nextBoolean();
             String password = passwords.get(DAYS - 1);
@@ -164,7 +188,8 @@ final class DamagedHistory {
 
     /** A start does not read an old segment, so the running node must repair it. */
     private void checkJournal(DataDirectory data, Random random, long seed) throws IOException {
-        if (random.nextBoolean()) {
+        boolean isArchived = random.nextBoolean();
+        if (!isArchived) {
             FileTree.delete(data.archive().directory());
         }
         FileTree.delete(HistoryIndex.in(data.journal()));
@@ -176,6 +201,11 @@ final class DamagedHistory {
         try (StoredHistory stored = StoredHistory.open(data)) {
             segment = stored.journal().stat().segments().get(0);
         }
+        Path intact =
+                Files.copy(
+                        segment.file(),
+                        directory.resolve("intact"),
+                        StandardCopyOption.REPLACE_EXISTING);
         String harm = "seed %d, %s of %s".formatted(seed, damage(segment.file(), random), segment);
         try (BusyCluster node = new BusyCluster(data.path(), original)) {
             node.open();
@@ -194,6 +224,16 @@ final class DamagedHistory {
                 missing.subMap(Long.valueOf(named.group(1)), last + STEP_ENTRIES_MAX).clear();
             }
             assertEquals(Map.of(), missing);
+            assertServed(data, segment.firstIndex(), isArchived);
+            if (random.nextBoolean()) {
+                node.restart(() -> putBack(intact, segment.file()));
+                if (isAnswered(CommandRun.on(data, "history"), /* isWhole= */ false)) {
+                    assertServed(data, segment.firstIndex(), isArchived);
+                }
+                node.restart(() -> run(data, "journal", "repair", "--yes"));
+
+                assertServed(data, segment.firstIndex(), isArchived);
+            }
             // No reader meets damage in Chronicle's header, so that waits for the administrator.
             CommandRun verified = CommandRun.on(data, "journal", "verify");
             assertTrue(
@@ -206,6 +246,14 @@ final class DamagedHistory {
     }
 
     // --- damage ---------------------------------------------------------------------------------
+
+    private static void putBack(Path intact, Path file) {
+        try {
+            Files.copy(intact, file, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /** Half of the seeds hit the archive's records. */
     private static Path anyFileOf(DataDirectory data, Random random) throws IOException {
@@ -290,6 +338,125 @@ final class DamagedHistory {
                 run(data, "show", BusyCluster.STORAGES, "--at=" + newest)
                         .out()
                         .contains("/var/lib/vz"));
+    }
+
+    /**
+     * Compares the answers about each listed change from an entry on with what the node has served.
+     *
+     * @param isWhole whether no command may refuse
+     */
+    private void assertServed(DataDirectory data, long first, boolean isWhole) throws IOException {
+        Map<Long, String> listed = changesIn(data).subMap(first, true, dayEnds.last(), true);
+        assertFalse(listed.isEmpty());
+        FileTree.delete(directory.resolve("present"));
+        long before = first - 1;
+        for (Map.Entry<Long, String> change : listed.entrySet()) {
+            Map<String, String> earlier = original.servedAt(before);
+            Map<String, String> guests = original.servedAt(change.getKey());
+            String id = change.getValue();
+            for (String path : guests.keySet()) {
+                if (!guests.get(path).equals(earlier.get(path))) {
+                    assertShown(data, id, path, guests.get(path), isWhole);
+                    try (StoredNode present = StoredNode.open(directory.resolve("present"))) {
+                        assertPlanned(data, id, present, isWhole);
+                    }
+                }
+            }
+            before = change.getKey();
+        }
+    }
+
+    private void assertShown(
+            DataDirectory data, String id, String path, String served, boolean isWhole)
+            throws IOException {
+        CommandRun shown = CommandRun.on(data, "show", path, "--at=" + id);
+        if (isAnswered(shown, isWhole)) {
+            assertEquals(served, shown.out(), () -> "show %s --at=%s".formatted(path, id));
+        }
+        Path into = directory.resolve("replayed");
+        FileTree.delete(into);
+        if (isAnswered(CommandRun.on(data, "replay", "--to=" + id, "--into=" + into), isWhole)) {
+            assertEquals(served, Files.readString(into.resolve(path)), () -> "replay --to=" + id);
+        }
+    }
+
+    private static boolean isAnswered(CommandRun run, boolean isWhole) {
+        assertTrue(
+                run.status() == 0 || (!isWhole && REFUSAL.matcher(run.err()).find()),
+                run::toString);
+        return run.status() == 0;
+    }
+
+    /** Checks what diff says of a change, and what restore and undo would write. */
+    private void assertPlanned(DataDirectory data, String id, StoredNode present, boolean isWhole)
+            throws IOException {
+        try {
+            NodeHistory.of(data)
+                    .read(
+                            ProgressListener.NONE,
+                            history -> {
+                                Change change = history.changeNamed(id).orElseThrow();
+                                for (ChangedFile file : change.files()) {
+                                    assertPlanned(history, change, file, present);
+                                }
+                                return change;
+                            });
+        } catch (UserException refusal) {
+            assertTrue(
+                    !isWhole && REFUSAL.matcher(refusal.getMessage()).find(), refusal::getMessage);
+        }
+    }
+
+    private void assertPlanned(
+            HistoryReader history, Change change, ChangedFile file, StoredNode present)
+            throws IOException {
+        String path = file.pathAfter().orElse("");
+        String before = original.servedAt(file.indexBefore()).getOrDefault(path, "");
+        String after = original.servedAt(file.indexAfter()).getOrDefault(path, "");
+        if (before.equals(after) || !before.matches(PLAIN_GUEST) || !after.matches(PLAIN_GUEST)) {
+            return;
+        }
+        FileDifference diff =
+                history.differencesOf(change).stream()
+                        .filter(one -> one.pathAfter().equals(path))
+                        .findFirst()
+                        .orElseThrow(() -> new AssertionError("diff lacks " + path));
+        if (RemovedContent.isIn(diff.before()) || RemovedContent.isIn(diff.after())) {
+            throw new UserException(path + " was removed from the history");
+        }
+        assertEquals(before + after, text(diff.before()) + text(diff.after()), "diff");
+        RestorationTarget target =
+                new RestorationTarget(present.files(), Optional.empty(), Optional.empty(), false);
+        present.files().makeDirectoriesAbove(path);
+        present.write(path, before);
+        assertEquals(
+                after,
+                written(history.planRestore(path, file.indexAfter(), target, false)),
+                "restore");
+        present.write(path, after);
+        try {
+            UndoPlan undo =
+                    history.planUndo(
+                            target,
+                            new UndoOptions(true),
+                            planner -> planner.of(change.head().number()));
+            assertEquals(before, written(undo.files()), "undo");
+        } catch (RefusedException dependent) {
+            // Later changes may be in the way.
+        } finally {
+            present.delete(path);
+        }
+    }
+
+    private static String written(RestorationPlan plan) {
+        return plan.actions().stream()
+                .flatMap(action -> action.wanted().stream())
+                .map(DamagedHistory::text)
+                .collect(Collectors.joining());
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.US_ASCII);
     }
 
     private void assertTrees(DataDirectory data, boolean isOnlyCopy) throws IOException {

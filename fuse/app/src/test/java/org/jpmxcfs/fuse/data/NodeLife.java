@@ -111,6 +111,11 @@ final class NodeLife {
         return data;
     }
 
+    /** The time at its end. */
+    long nowMillis() {
+        return nowMillis.get();
+    }
+
     /** At least one. */
     List<Backup> backups() {
         return backups;

@@ -257,6 +257,33 @@ final class RandomDamage {
         note(new Harm(Action.REFRESH, Target.DIRECTORY, "", Optional.of(backup)), "over " + backup);
     }
 
+    /** Flips a bit in one segment, or truncates it. */
+    void spoilSegment(String path) throws IOException {
+        spoil(random.nextInt(4) == 0 ? Action.TRUNCATE : Action.FLIP, Target.SEGMENT, path);
+    }
+
+    /**
+     * Replaces the directory by what rsync makes of a running node: it lists the files, and reads
+     * the later ones at a later moment, when some are gone.
+     */
+    void copySlowly() throws IOException {
+        NodeLife.Backup begun = anyOf(life.backups());
+        List<String> paths = Target.OTHER.in(begun.path());
+        int earlyCount = random.nextInt(paths.size());
+        FileTree.delete(directory);
+        for (int i = 0; i < paths.size(); i++) {
+            Path source =
+                    (i < earlyCount ? begun.path() : life.data().path()).resolve(paths.get(i));
+            if (Files.isRegularFile(source)) {
+                DirectoryCopy.EXACT.copy(source, directory.resolve(paths.get(i)));
+            }
+        }
+        Files.createDirectories(directory);
+        note(
+                new Harm(Action.OVERLAY, Target.DIRECTORY, "", Optional.of(begun)),
+                "by rsync, before %s from %s".formatted(paths.get(earlyCount), begun));
+    }
+
     private void note(Harm harm, String detail) {
         harms.add(harm);
         transcript.accept(

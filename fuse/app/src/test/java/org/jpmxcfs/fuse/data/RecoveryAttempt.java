@@ -5,25 +5,41 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.past.StoredHistory;
+import org.jpmxcfs.fuse.retention.JournalPeers;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.PastFiles;
+import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.jpmxcfs.transport.raft.node.MemberMarks;
@@ -139,6 +155,109 @@ final class RecoveryAttempt {
             node.saveCommitted();
             MemberMarks.saveOutline(node.marks().orElseThrow(), node.journal().lastIndex());
         }
+    }
+
+    /** What the daemon of a running node does. */
+    @FunctionalInterface
+    interface Work {
+        void run(OpenStorage node, Archive archive, Retention retention) throws IOException;
+    }
+
+    /** Starts the node for some work, with an age limit; does nothing if the start is refused. */
+    void whileRunning(Duration ageMax, Work work) throws IOException {
+        AtomicLong nowMillis = new AtomicLong(life.nowMillis());
+        InstantSource clock = () -> Instant.ofEpochMilli(nowMillis.get());
+        History limits = new History(ageMax, 1 << 30);
+        OpenStorage node;
+        try {
+            node = OpenStorage.of(data, clock, transcript);
+        } catch (IOException refusal) {
+            transcript.accept("start is refused: " + refusal.getMessage());
+            return;
+        }
+        try (node;
+                Archive archive = StoredNode.archiveOf(data, node.journal(), node.materializer());
+                Retention retention =
+                        new Retention(
+                                limits,
+                                node.journal(),
+                                node.materializer(),
+                                archive,
+                                data,
+                                clock,
+                                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
+                                peersOf(node))) {
+            node.catchUp();
+            node.materializer().flush();
+            node.journal().sync(node.journal().lastIndex());
+            if (node.marks().isPresent() && !node.marks().get().isNewcomer()) {
+                MemberMarks.saveOutline(node.marks().get(), node.journal().lastIndex());
+            }
+            nowMillis.addAndGet(limits.steadyTime().toMillis());
+            work.run(node, archive, retention);
+            transcript.accept(
+                    "health: %s %s %s"
+                            .formatted(
+                                    LossNote.in(data).warning().orElse(""),
+                                    retention.loss(),
+                                    archive.trouble()));
+        }
+    }
+
+    private static JournalPeers peersOf(OpenStorage node) {
+        LongUnaryOperator release =
+                index -> {
+                    node.marks()
+                            .filter(marks -> marks.mark().index() < index - 1)
+                            .ifPresent(marks -> MemberMarks.releaseBefore(marks, index));
+                    return index;
+                };
+        return new JournalPeers(release, index -> release.applyAsLong(index + 1) > 0);
+    }
+
+    /**
+     * The trees that commands give for each entry, without those that they refuse. {@code replay}
+     * and {@code restore} replay the entries, and {@code show} and {@code diff} look files up.
+     */
+    Map<Long, List<TreeImage>> answers() {
+        Map<Long, List<TreeImage>> answers = new TreeMap<>();
+        try (OpenPast past = OpenPast.upTo(data, life.lastIndex())) {
+            for (long index = past.timeline().baseIndex(); index <= life.lastIndex(); index++) {
+                List<TreeImage> trees = new ArrayList<>();
+                try (PastState then = past.at(Moment.after(index), ProgressListener.NONE)) {
+                    trees.add(TreeImage.of(then.tree()));
+                    answers.put(index, trees);
+                    trees.add(lookedUp(past, life.treeAt(index), index));
+                } catch (IOException | UncheckedIOException refused) {
+                    // The list lacks it.
+                }
+            }
+        } catch (IOException unreadable) {
+            transcript.accept("no history: " + unreadable.getMessage());
+        }
+        return answers;
+    }
+
+    boolean endsWithBridge() throws IOException {
+        try (StoredHistory stored = StoredHistory.open(data)) {
+            return stored.journal().entry(stored.journal().lastIndex(), null).mutation()
+                    instanceof Transfer;
+        }
+    }
+
+    private static TreeImage lookedUp(OpenPast past, TreeImage served, long index)
+            throws IOException {
+        PastFiles files = new PastFiles(past.timeline(), ProgressListener.NONE);
+        Map<String, String> contents = new TreeMap<>(served.contents());
+        for (String path : served.files()) {
+            Optional<byte[]> content = files.at(path, index).flatMap(PathVersion::content);
+            contents.compute(
+                    path,
+                    (same, noted) ->
+                            content.map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
+                                    .orElse(null));
+        }
+        return new TreeImage(contents);
     }
 
     void removeDatabase() throws IOException {

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -21,6 +22,7 @@ import org.jpmxcfs.fuse.data.NodeLife.Role;
 import org.jpmxcfs.fuse.data.RandomDamage.Action;
 import org.jpmxcfs.fuse.data.RandomDamage.Target;
 import org.jpmxcfs.fuse.data.RecoveryAttempt.Start;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 
@@ -33,6 +35,8 @@ final class RecoveryCase {
     private static final Pattern ENTRY = Pattern.compile("(?i)the tree as of entry (\\d+)");
     private static final Pattern BRIDGE = Pattern.compile("replace entries \\d+ to (\\d+)");
     private static final Pattern LOSS = Pattern.compile("(?i)entries (\\d+) to (\\d+) are lost");
+
+    private static final Duration UNLIMITED = Duration.ofDays(10_000);
 
     private final Path directory;
     private final Path damaged;
@@ -74,28 +78,46 @@ final class RecoveryCase {
         return lives.get(1);
     }
 
-    /** Returns whether each property that applies has held. */
+    @FunctionalInterface
+    private interface Story {
+        void run() throws IOException;
+    }
+
+    /** Damages a stopped node. Returns whether each property that applies has held. */
     Map<RecoveryProperty, Boolean> run() {
+        return resultsOf(this::damageAndRecover);
+    }
+
+    /** The same for damage in the past, and a random order of what may follow it. */
+    Map<RecoveryProperty, Boolean> runRepairs() {
+        return resultsOf(this::repairInAnyOrder);
+    }
+
+    private void damageAndRecover() throws IOException {
+        life.live(origins, random.nextInt(4, 16));
+        DirectoryCopy.EXACT.copy(life.data().path(), damaged);
+        HistoryLayout layout = HistoryLayout.of(life);
+        transcript.add(layout.toString());
+        if (disk.isPresent()) {
+            damage.inflictOne();
+        } else {
+            damage.inflict();
+        }
+        if (damage.isWithin(Target.MEMBERSHIP) && !damage.harms().isEmpty()) {
+            judgeMembership();
+            return;
+        }
+        Start first = judgeStarts(layout);
+        if (disk.isPresent()) {
+            judgeOneDamagedFile(first, layout);
+        }
+        judgeInspection(first);
+        judgeRepair(first, layout);
+    }
+
+    private Map<RecoveryProperty, Boolean> resultsOf(Story story) {
         try {
-            life.live(origins, random.nextInt(4, 16));
-            DirectoryCopy.EXACT.copy(life.data().path(), damaged);
-            HistoryLayout layout = HistoryLayout.of(life);
-            transcript.add(layout.toString());
-            if (disk.isPresent()) {
-                damage.inflictOne();
-            } else {
-                damage.inflict();
-            }
-            if (damage.isWithin(Target.MEMBERSHIP) && !damage.harms().isEmpty()) {
-                judgeMembership();
-                return results;
-            }
-            Start first = judgeStarts(layout);
-            if (disk.isPresent()) {
-                judgeOneDamagedFile(first, layout);
-            }
-            judgeInspection(first);
-            judgeRepair(first, layout);
+            story.run();
             expect(RecoveryProperty.NO_UNCHECKED_EXCEPTION, true);
         } catch (IOException | RuntimeException | AssertionError | InternalError e) {
             StringWriter trace = new StringWriter();
@@ -437,6 +459,135 @@ final class RecoveryCase {
                                                     ? tree.hasOnlyContentsOf(whole)
                                                     : tree.standsFor(whole))
                             .isPresent());
+        }
+    }
+
+    // --- the past, against what the node has served ---------------------------------------------
+
+    private void repairInAnyOrder() throws IOException {
+        life.live(origins, random.nextInt(4, 12));
+        DirectoryCopy.EXACT.copy(life.data().path(), damaged);
+        if (random.nextInt(6) == 0) {
+            damage.copySlowly();
+            judgeSlowCopy(new RecoveryAttempt(damaged, life, transcript::add));
+            return;
+        }
+        RecoveryAttempt node = new RecoveryAttempt(damaged, life, transcript::add);
+        boolean isArchived = random.nextBoolean();
+        node.whileRunning(
+                UNLIMITED,
+                (open, archive, retention) -> {
+                    while (isArchived && archive.advance(() -> false)) {
+                        transcript.add("archived up to " + archive.lastIndex());
+                    }
+                });
+        Map<Long, List<TreeImage>> before = node.answers();
+        List<String> segments = Target.SEGMENT.in(damaged);
+        String segment = segments.get(random.nextInt(segments.size() - 1));
+        Path intact =
+                DirectoryCopy.EXACT.copy(damaged.resolve(segment), directory.resolve("intact"));
+        if (random.nextBoolean()) {
+            damage.spoilSegment(segment);
+        } else {
+            node.whileRunning(
+                    UNLIMITED,
+                    (open, archive, retention) -> {
+                        damage.spoilSegment(segment);
+                        repairLive(retention);
+                    });
+        }
+        boolean hasDeleted = false;
+        for (int left = random.nextInt(1, 5); left > 0; left--) {
+            judgeAnswers(node.answers());
+            switch (random.nextInt(7)) {
+                case 0 ->
+                        node.whileRunning(
+                                UNLIMITED, (open, archive, retention) -> repairLive(retention));
+                case 1 -> node.run("journal", "repair");
+                case 2 -> node.start();
+                case 3 -> {
+                    hasDeleted = true;
+                    node.whileRunning(
+                            Duration.ofMinutes(random.nextInt(1, 12)),
+                            (open, archive, retention) ->
+                                    transcript.add("retention: " + retention.drop()));
+                }
+                default -> putBack(intact, segment);
+            }
+        }
+        judgeAnswers(node.answers());
+        judgeRebuild();
+        if (isArchived && !hasDeleted && life.role() != Role.MEMBER) {
+            judgeArchive(node, before);
+        }
+    }
+
+    private void repairLive(Retention retention) {
+        transcript.add("live repair");
+        new DataDirectory(damaged).markDamage();
+        retention.repairJournal();
+    }
+
+    /** A repair leaves an uncompressed file, which the compressed one takes precedence over. */
+    private void putBack(Path intact, String segment) throws IOException {
+        transcript.add("put back " + segment);
+        DirectoryCopy.CP.copy(intact, damaged.resolve(segment));
+    }
+
+    private void judgeAnswers(Map<Long, List<TreeImage>> answers) {
+        answers.forEach(
+                (index, trees) -> {
+                    TreeImage served = life.treeAt(index);
+                    for (TreeImage tree : trees) {
+                        boolean isRight = tree.answersAs(served);
+                        if (!isRight) {
+                            transcript.add(
+                                    "entry %d, answer %d: %s"
+                                            .formatted(
+                                                    index,
+                                                    trees.indexOf(tree),
+                                                    tree.differenceTo(served)));
+                        }
+                        expect(RecoveryProperty.PAST_IS_RIGHT_OR_REFUSED, isRight);
+                    }
+                });
+    }
+
+    private void judgeRebuild() throws IOException {
+        RecoveryAttempt node = attempt("rebuilt");
+        node.removeDatabase();
+        Start rebuilt = node.start();
+        expect(
+                RecoveryProperty.REBUILD_IS_RIGHT_OR_NAMES_LOSS,
+                isNewest(rebuilt)
+                        || rebuilt.isRefused()
+                        || rebuilt.hasRejoined()
+                        || rebuilt.fetchesTheRest()
+                        || LOSS.matcher(rebuilt.text()).find());
+    }
+
+    private void judgeArchive(RecoveryAttempt node, Map<Long, List<TreeImage>> before)
+            throws IOException {
+        node.run("journal", "repair");
+        // An archive that ends within a bridge cannot be compared with the journal.
+        if (node.run("journal", "verify").contains("intact") && !node.endsWithBridge()) {
+            Map<Long, List<TreeImage>> after = node.answers();
+            transcript.add("answers for " + after.keySet());
+            expect(RecoveryProperty.ARCHIVE_SERVES_REPAIRED_ENTRIES, before.equals(after));
+        }
+    }
+
+    private void judgeSlowCopy(RecoveryAttempt node) throws IOException {
+        Start start = node.start();
+        if (!start.isRefused() && !start.hasRejoined()) {
+            long index = life.indexOf(start.tree().orElseThrow());
+            expect(RecoveryProperty.SERVED_TREE_EXISTED, index >= 0);
+            Map<Long, List<TreeImage>> answers = node.answers();
+            // An import and a new journal give the numbers to other entries.
+            boolean isRenumbered =
+                    start.text().matches(".*(recorded as entries|new journal|no journal).*");
+            answers.keySet().removeIf(entry -> entry > index || isRenumbered);
+            judgeAnswers(answers);
         }
     }
 }

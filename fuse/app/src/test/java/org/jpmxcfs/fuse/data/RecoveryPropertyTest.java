@@ -11,6 +11,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.log.TestSeed;
@@ -55,7 +56,15 @@ class RecoveryPropertyTest {
 
     @Test
     void shouldRecoverFromAnyDamageAndSayWhatIsLost() throws IOException {
-        judgeSeeds(SEED_COUNT, Optional.empty());
+        judgeSeeds(SEED_COUNT, Optional.empty(), RecoveryCase::run);
+    }
+
+    @Test
+    void shouldAnswerWithWhatWasServedOrRefuse() throws IOException {
+        judgeSeeds(
+                Integer.getInteger("recovery.seeds", 18),
+                Optional.empty(),
+                RecoveryCase::runRepairs);
     }
 
     /** On btrfs, the journal also has the appender of ZFS. */
@@ -63,7 +72,8 @@ class RecoveryPropertyTest {
     @NeedsRoot
     void shouldKeepTheMountWhenOneFileIsDamaged() throws IOException {
         try (RottenDisk disk = RottenDisk.in(temp)) {
-            judgeSeeds(Integer.getInteger("recovery.seeds", 24), Optional.of(disk));
+            judgeSeeds(
+                    Integer.getInteger("recovery.seeds", 24), Optional.of(disk), RecoveryCase::run);
         }
     }
 
@@ -82,7 +92,11 @@ class RecoveryPropertyTest {
         }
     }
 
-    private void judgeSeeds(int count, Optional<RottenDisk> disk) throws IOException {
+    private void judgeSeeds(
+            int count,
+            Optional<RottenDisk> disk,
+            Function<RecoveryCase, Map<RecoveryProperty, Boolean>> story)
+            throws IOException {
         // given
         long first = Long.getLong("recovery.first", TestSeed.get() % 1_000_000);
         NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
@@ -93,7 +107,7 @@ class RecoveryPropertyTest {
         for (long seed = first; seed < first + count; seed++) {
             Path directory = disk.map(RottenDisk::path).orElse(temp).resolve(Long.toString(seed));
             RecoveryCase one = new RecoveryCase(seed, directory, origins, disk);
-            for (Map.Entry<RecoveryProperty, Boolean> result : one.run().entrySet()) {
+            for (Map.Entry<RecoveryProperty, Boolean> result : story.apply(one).entrySet()) {
                 judgedCounts.merge(result.getKey(), 1, Integer::sum);
                 if (!result.getValue()) {
                     failures.computeIfAbsent(result.getKey(), property -> new ArrayList<>())

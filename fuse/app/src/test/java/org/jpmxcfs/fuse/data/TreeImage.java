@@ -5,8 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -48,6 +50,32 @@ record TreeImage(Map<String, String> contents) {
 
     List<String> files() {
         return contents.keySet().stream().filter(path -> !path.endsWith("/")).toList();
+    }
+
+    /**
+     * Whether commands answer nothing else from it than from another tree. They refuse a file with
+     * a placeholder, and whether such a file existed is only inferred.
+     */
+    boolean answersAs(TreeImage served) {
+        List<String> whole =
+                contents.keySet().stream()
+                        .filter(path -> contents.get(path).indexOf(PLACEHOLDER) < 0)
+                        .toList();
+        return whole.stream().allMatch(path -> contents.get(path).equals(served.contents.get(path)))
+                && contents.keySet().containsAll(served.contents.keySet());
+    }
+
+    /** The paths that differ, with the sizes here and there. */
+    List<String> differenceTo(TreeImage other) {
+        return Stream.concat(contents.keySet().stream(), other.contents.keySet().stream())
+                .distinct()
+                .filter(path -> !Objects.equals(contents.get(path), other.contents.get(path)))
+                .map(path -> "%s (%s, not %s)".formatted(path, sizeOf(path), other.sizeOf(path)))
+                .toList();
+    }
+
+    private String sizeOf(String path) {
+        return contents.containsKey(path) ? contents.get(path).length() + " bytes" : "absent";
     }
 
     /** Whether it differs from a tree only by the placeholders of removed contents. */

@@ -1,0 +1,129 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.retention.Retention;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+import org.jpmxcfs.materializer.archive.WholeTree;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What commands and {@code health} say about damage in the past. */
+@Tag("slow")
+class ReportedDamageTest {
+    @TempDir Path directory;
+    private DataDirectory data;
+    private final List<Path> segments = new ArrayList<>();
+    private long editIndex; // of the second segment's last entry
+
+    @BeforeEach
+    void writeFourSegments() throws IOException {
+        data = new DataDirectory(directory);
+        try (StoredNode node = StoredNode.open(directory)) {
+            for (String name : List.of("a", "b", "c", "d")) {
+                node.write(name, 4);
+                node.write("edited", "version " + name);
+                if (name.equals("b")) {
+                    editIndex = node.lastIndex();
+                }
+                node.journal.endSegment();
+            }
+            node.journal.stat().segments().stream().map(SegmentStat::file).forEach(segments::add);
+        }
+    }
+
+    @Test
+    void shouldNameASegmentWhoseBeginningIsDamaged() throws IOException {
+        try (StoredNode node = StoredNode.open(directory);
+                Retention retention = node.retention()) {
+            Path damaged = segments.get(1);
+            Files.write(damaged, Arrays.copyOf(Files.readAllBytes(damaged), 300));
+
+            CommandRun history = CommandRun.on(data, "history");
+            retention.repairJournal();
+
+            CommandRun.assertRefused(damaged + " is damaged", history);
+            assertTrue(
+                    retention.loss().matches(".*" + damaged + ".*restart the daemon"),
+                    retention::loss);
+        }
+    }
+
+    @Test
+    void shouldWarnOfWhatVerifyHasFoundUntilTheFileIsPutBack() throws IOException {
+        try (StoredNode node = StoredNode.open(directory);
+                Retention retention = node.retention()) {
+            byte[] intact = spoilEdit();
+
+            assertEquals(1, CommandRun.on(data, "journal", "verify").status());
+            retention.repairJournal();
+
+            assertTrue(retention.loss().contains(segments.get(1).toString()), retention::loss);
+            Files.write(segments.get(1), intact);
+            assertEquals(0, CommandRun.on(data, "journal", "verify").status());
+            assertEquals("", retention.loss());
+        }
+    }
+
+    @Test
+    void shouldRefuseAnEntryWithinAGap() throws IOException {
+        spoilEdit();
+
+        assertEquals(0, CommandRun.on(data, "journal", "repair").status());
+
+        CommandRun.assertRefused(
+                "has a gap", CommandRun.on(data, "show", "edited", "--at=" + editIndex));
+        assertEquals("version d", CommandRun.on(data, "show", "edited", "--at=now").out());
+    }
+
+    @Test
+    void shouldWarnWhenTheBaseWasDeletedWithOldSegments() throws IOException {
+        Files.delete(data.base());
+        Files.delete(segments.get(0));
+
+        StoredNode.open(directory).close();
+
+        assertTrue(LossNote.in(data).warning().orElse("").contains("base.db was missing"));
+    }
+
+    @Test
+    void shouldKeepAWholeTreeThatCannotBeReadAtPresent() throws IOException {
+        try (StoredNode node = StoredNode.open(directory)) {
+            node.archiveAll();
+            node.archive.storeTrees(() -> false);
+            Path tree = WholeTree.listIn(data.archive().trees()).get(0).file();
+            Files.delete(tree);
+            Files.createDirectory(tree); // root could read a file without permissions
+
+            node.archive.check(Instant.now().plus(Duration.ofDays(8)), () -> false);
+
+            assertTrue(Files.exists(tree));
+            assertFalse(node.archive.trouble().isEmpty());
+        }
+    }
+
+    /** Returns the intact bytes of the segment. */
+    private byte[] spoilEdit() throws IOException {
+        byte[] intact = Files.readAllBytes(segments.get(1));
+        String text = new String(intact, StandardCharsets.ISO_8859_1);
+        Files.writeString(
+                segments.get(1),
+                text.replace("version b", "version x"),
+                StandardCharsets.ISO_8859_1);
+        return intact;
+    }
+}
