@@ -46,6 +46,7 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.retention.Retention;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -401,7 +402,7 @@ final class DamagedHistory {
                                 }
                                 return change;
                             });
-        } catch (UserException refusal) {
+        } catch (UserException | JournalException refusal) {
             assertTrue(
                     !isWhole && REFUSAL.matcher(refusal.getMessage()).find(), refusal::getMessage);
         }

@@ -528,7 +528,6 @@ final class RecoveryCase {
         retention.repairJournal();
     }
 
-    /** A repair leaves an uncompressed file, which the compressed one takes precedence over. */
     private void putBack(Path intact, String segment) throws IOException {
         transcript.add("put back " + segment);
         DirectoryCopy.CP.copy(intact, damaged.resolve(segment));

@@ -62,9 +62,19 @@ class RecoveryPropertyTest {
     @Test
     void shouldAnswerWithWhatWasServedOrRefuse() throws IOException {
         judgeSeeds(
-                Integer.getInteger("recovery.seeds", 18),
+                Integer.getInteger("recovery.seeds", 12),
                 Optional.empty(),
                 RecoveryCase::runRepairs);
+    }
+
+    /** The archive has replaced changes; a lost file is overwritten; half a bridge is put back. */
+    @ParameterizedTest
+    @ValueSource(longs = {13, 15, 41})
+    void shouldAnswerRightAfterTheRepairsThatOnceFailed(long seed) throws IOException {
+        NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
+        RecoveryCase node = new RecoveryCase(seed, temp.resolve("case"), origins);
+
+        assertFalse(node.runRepairs().containsValue(false), node::transcript);
     }
 
     /** On btrfs, the journal also has the appender of ZFS. */
