@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.machine.libc.ResidentMemory;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.AutoClose;
@@ -64,6 +65,15 @@ class LockedMemoryIT {
         assertEquals("content", Files.readString(daemon.mount("file")));
         assertEquals(List.of(), lockedMappingsOf(daemon.process()));
         assertEquals(lockLimitOf(ProcessHandle.current()), lockLimitOf(daemon.process()));
+    }
+
+    @Test
+    void shouldLeaveNothingLockedOnceItIsClosed() throws IOException {
+        try (ResidentMemory memory = ResidentMemory.lockedIfPrivileged()) {
+            assertTrue(memory.isLocked());
+        }
+
+        assertEquals(List.of(), lockedMappingsOf(ProcessHandle.current()));
     }
 
     private static long lockedKibOfJournal(ProcessHandle process) throws IOException {

@@ -120,6 +120,8 @@ public final class Libc {
 
         int munlock(long address, long bytes);
 
+        int munlockall();
+
         int getrlimit(int resource, long[] limits);
 
         int setrlimit(int resource, long[] limits);

@@ -89,6 +89,9 @@ public final class ResidentMemory implements AutoCloseable {
     @Override
     public void close() {
         task.close();
+        if (isLocked) {
+            Libc.FUNCTIONS.munlockall();
+        }
     }
 
     private long release() throws IOException {
