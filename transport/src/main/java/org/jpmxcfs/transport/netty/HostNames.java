@@ -22,11 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last known address of each host name. Safe to use from any thread.
+ * The remembered address of each host name. Safe to use from any thread.
  *
  * <p>The name server may be a guest of this cluster, so nothing waits for it once a name is known.
- * Each use of a name starts a lookup in the background, whose result serves the next use. An
- * outdated address is harmless, since the certificate proves who answers there.
+ * Each use of a name starts a lookup in the background. Its answer may be wrong, as from a fallback
+ * server with a wildcard record. So an answer that differs is only a <i>candidate</i>: it is tried
+ * as well, and replaces the remembered address once a connection has worked with it. Trying a wrong
+ * address is harmless, since the certificate proves who answers there.
  */
 final class HostNames implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostNames.class);
@@ -48,10 +50,11 @@ final class HostNames implements AutoCloseable {
     private final RareWarnings log = new RareWarnings(LOG, System::nanoTime);
     private final Runnable onChange;
     private final Map<String, InetAddress> known = new ConcurrentHashMap<>();
+    private final Map<String, InetAddress> candidates = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<InetAddress>> lookups = new ConcurrentHashMap<>();
     private Optional<Path> file = Optional.empty(); // guarded by this
 
-    /** Calls {@code onChange} on another thread when a name has got a new address. */
+    /** Calls {@code onChange} on any thread when a name has got a new address or candidate. */
     HostNames(Runnable onChange) {
         this.onChange = onChange;
     }
@@ -81,6 +84,24 @@ final class HostNames implements AutoCloseable {
         return Optional.ofNullable(resolve(host).exceptionally(unknown -> null).getNow(null));
     }
 
+    /** The newest answer for a host, if it differs from the remembered address. */
+    Optional<InetAddress> candidate(String host) {
+        return Optional.ofNullable(candidates.get(host));
+    }
+
+    /** The host has this address in a working connection. Remembers it, if it is the candidate. */
+    void confirm(String host, InetAddress address) {
+        if (candidates.remove(host, address)) {
+            known.put(host, address);
+            onChange.run();
+            try {
+                threads.execute(this::save);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("the new address of {} is not saved", host, e);
+            }
+        }
+    }
+
     private CompletableFuture<InetAddress> start(String name) {
         CompletableFuture<InetAddress> result = new CompletableFuture<>();
         try {
@@ -95,9 +116,12 @@ final class HostNames implements AutoCloseable {
     private void lookUp(String name, CompletableFuture<InetAddress> result) {
         try {
             InetAddress address = service.addressOf(name);
-            boolean isChanged = !address.equals(known.put(name, address));
+            InetAddress remembered = known.putIfAbsent(name, address);
+            if (remembered != null) {
+                updateCandidate(name, remembered, address);
+            }
             result.complete(address);
-            if (isChanged) {
+            if (remembered == null) {
                 onChange.run();
                 save();
             }
@@ -110,6 +134,18 @@ final class HostNames implements AutoCloseable {
                             ? why + "; add it to /etc/hosts"
                             : why + "; using its last address, " + last.getHostAddress());
             result.completeExceptionally(new IOException(why, e));
+        }
+    }
+
+    private void updateCandidate(String name, InetAddress remembered, InetAddress answer) {
+        if (answer.equals(remembered)) {
+            candidates.remove(name);
+        } else if (!answer.equals(candidates.put(name, answer))) {
+            log.warn(
+                    name,
+                    "the host name %s now resolves to %s; keeping %s until the new address has worked"
+                            .formatted(name, answer.getHostAddress(), remembered.getHostAddress()));
+            onChange.run();
         }
     }
 

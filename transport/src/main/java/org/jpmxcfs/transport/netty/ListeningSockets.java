@@ -89,6 +89,11 @@ final class ListeningSockets {
         update();
     }
 
+    /** This node has this address in a working connection. */
+    void confirm(InetAddress own) {
+        wanted.forEach(host -> names.confirm(host, own));
+    }
+
     /** Opens and closes sockets, so that they match the present addresses of the wanted hosts. */
     void update() {
         if (isClosed || first.getAddress().isAnyLocalAddress()) {
@@ -99,7 +104,10 @@ final class ListeningSockets {
             retry.set(NAME_NANOS, System.nanoTime());
         }
         Set<InetAddress> addresses = new HashSet<>();
-        wanted.forEach(host -> names.resolveNow(host).ifPresent(addresses::add));
+        for (String host : wanted) {
+            names.resolveNow(host).ifPresent(addresses::add);
+            names.candidate(host).ifPresent(addresses::add);
+        }
         for (InetAddress address : Set.copyOf(sockets.keySet())) {
             if (!addresses.contains(address)) {
                 close(address);

@@ -87,9 +87,9 @@ public final class NettyLinks implements Links, AutoCloseable {
     final Map<Integer, Boolean> knowsRelay = new ConcurrentHashMap<>(); // by node id
     final Set<PeerConnection> unidentified = new LinkedHashSet<>();
     final Exclusion exclusion = new Exclusion(this);
+    final ListeningSockets sockets;
     long nanos; // time that this process was awake, as of the last tick
 
-    private final ListeningSockets sockets;
     private final Alarm nextTick;
     private long tickedNanos = System.nanoTime();
     private boolean isTickSoon;

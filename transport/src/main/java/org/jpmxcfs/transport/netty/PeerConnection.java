@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Names;
@@ -145,19 +146,19 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     // --- begin ----------------------------------------------------------------------------------
 
-    static PeerConnection dial(NettyLinks links, PeerPath path) {
+    static PeerConnection dial(
+            NettyLinks links, PeerPath path, CompletionStage<InetSocketAddress> target) {
         PeerConnection connection = new PeerConnection(links, true);
         connection.path = path;
-        links.resolve(path.address())
-                .whenCompleteAsync(
-                        (address, failure) -> {
-                            if (failure != null) {
-                                connection.end(LinkText.describe(failure));
-                            } else if (connection.stage != Stage.ENDED) {
-                                connection.connect(address);
-                            }
-                        },
-                        links.loop);
+        target.whenCompleteAsync(
+                (address, failure) -> {
+                    if (failure != null) {
+                        connection.end(LinkText.describe(failure));
+                    } else if (connection.stage != Stage.ENDED) {
+                        connection.connect(address);
+                    }
+                },
+                links.loop);
         return connection;
     }
 
@@ -634,6 +635,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 isPingPending = false;
                 hasPong = true;
                 exactAnsweredNanos = pong.nanos();
+                path.confirm(
+                        ((InetSocketAddress) channel.localAddress()).getAddress(),
+                        from.getAddress());
                 path.peer.onRoundTrip(System.nanoTime() - pong.nanos());
             } else {
                 misplaced(frame);

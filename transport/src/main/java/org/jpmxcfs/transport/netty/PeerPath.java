@@ -1,9 +1,13 @@
 package org.jpmxcfs.transport.netty;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.LinkAddress;
@@ -45,6 +49,7 @@ final class PeerPath {
     private LinkAddress address; // null if only the peer knows this path
     private long dialAtNanos;
     private int failures;
+    private boolean isCandidateNext;
     private int expiredHandshakes; // since the last connection
     private String fault = "";
     private boolean isRefused;
@@ -129,7 +134,27 @@ final class PeerPath {
     }
 
     void dial() {
-        connections.add(0, PeerConnection.dial(links, this));
+        connections.add(0, PeerConnection.dial(links, this, nextTarget()));
+    }
+
+    /** The remembered address of the host and its candidate take turns; see {@link HostNames}. */
+    private CompletionStage<InetSocketAddress> nextTarget() {
+        Optional<InetAddress> candidate = links.names.candidate(address.host());
+        CompletionStage<InetSocketAddress> remembered = links.resolve(address); // starts a lookup
+        boolean takesCandidate = isCandidateNext && candidate.isPresent();
+        isCandidateNext = !takesCandidate;
+        return takesCandidate
+                ? CompletableFuture.completedFuture(
+                        new InetSocketAddress(candidate.get(), address.port()))
+                : remembered;
+    }
+
+    /** The peer has answered a ping on a connection between these addresses. */
+    void confirm(InetAddress own, InetAddress ofPeer) {
+        links.sockets.confirm(own);
+        if (address != null) {
+            links.names.confirm(address.host(), ofPeer);
+        }
     }
 
     /** Dials to learn which process answers here, unless this node has dialled already. */
@@ -173,6 +198,7 @@ final class PeerPath {
             }
             fault = "";
             isRefused = false;
+            isCandidateNext = false;
         }
     }
 

@@ -8,14 +8,16 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.log.model.Member;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members whose addresses are host names, while the name service fails or hangs. */
+/** Members whose addresses are host names, while the name service fails, hangs or is wrong. */
 class HostNameTest {
     private static final String NAME = "node2.example";
     private static final String SAVED = "127.0.0.2 node2.example\n";
@@ -58,6 +60,62 @@ class HostNameTest {
     }
 
     @Test
+    void shouldKeepAWorkingAddressWhileTheAnswersAreWrong() throws IOException {
+        Path hosts = Files.writeString(directory.resolve("hosts"), SAVED);
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2))) {
+            for (TestNode node : List.of(one, two)) {
+                node.links.keepHostNamesIn(hosts);
+            }
+            awaitAnswer(one, "127.0.0.3");
+            awaitAnswer(two, "127.0.0.4");
+            one.connect(named(two));
+            Await.until("it has failed", () -> !one.links.status().get(2).fault().isEmpty());
+
+            two.links.listenOnHosts(Set.of(NAME));
+
+            one.awaitUp(2);
+        }
+        assertEquals(SAVED, Files.readString(hosts));
+    }
+
+    @Test
+    void shouldRememberANewAddressAtBothEndsOnceItHasWorked() throws IOException {
+        Path ofOne = Files.writeString(directory.resolve("one"), "127.0.0.31 " + NAME + "\n");
+        Path ofTwo = Files.writeString(directory.resolve("two"), "127.0.0.32 " + NAME + "\n");
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2))) {
+            one.links.keepHostNamesIn(ofOne);
+            two.links.keepHostNamesIn(ofTwo);
+            awaitAnswer(one, "127.0.0.2");
+            awaitAnswer(two, "127.0.0.2");
+
+            two.links.listenOnHosts(Set.of(NAME));
+            one.connect(named(two));
+
+            awaitSaved(ofOne);
+            awaitSaved(ofTwo);
+        }
+    }
+
+    @Test
+    void shouldRememberTheNewAddressOfAPeerThatDialsIn() throws IOException {
+        Path hosts = Files.writeString(directory.resolve("hosts"), SAVED);
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2))) {
+            one.links.keepHostNamesIn(hosts);
+            awaitAnswer(one, "127.0.0.1");
+            one.connect(new Member(2, "node2", NAME, UNREACHABLE_PORT, true));
+
+            two.connect(one.member());
+
+            Optional<InetAddress> expected = Optional.of(InetAddress.getLoopbackAddress());
+            Await.until(
+                    "it is remembered", () -> one.links.names.resolveNow(NAME).equals(expected));
+        }
+    }
+
+    @Test
     void shouldFollowANameToItsNewAddress() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(cluster.identity(2), "127.0.0.2")) {
@@ -78,9 +136,8 @@ class HostNameTest {
             earlier.links.keepHostNamesIn(hosts);
             earlier.links.names.service = at("127.0.0.2");
             earlier.links.listenOnHosts(Set.of(NAME));
-            Await.until("it is saved", () -> hosts.toFile().length() == SAVED.length());
+            awaitSaved(hosts);
         }
-        assertEquals(SAVED, Files.readString(hosts));
 
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(cluster.identity(2))) {
@@ -132,6 +189,25 @@ class HostNameTest {
                                     .startsWith("too many host name lookups"));
             listener.awaitUp(1);
         }
+    }
+
+    /** Lets the name service give this address, and waits until the node has taken an answer. */
+    private static void awaitAnswer(TestNode node, String address) {
+        AtomicInteger lookupCount = new AtomicInteger();
+        node.links.names.service =
+                name -> {
+                    lookupCount.incrementAndGet();
+                    return InetAddress.getByName(address);
+                };
+        // The second lookup begins after the first one has ended.
+        Await.until(
+                "it has an answer",
+                () -> node.links.names.resolveNow(NAME).isPresent() && lookupCount.get() > 1);
+    }
+
+    private static void awaitSaved(Path hosts) throws IOException {
+        Await.until("it is saved", () -> hosts.toFile().length() == SAVED.length());
+        assertEquals(SAVED, Files.readString(hosts));
     }
 
     private static Member named(TestNode two) {
