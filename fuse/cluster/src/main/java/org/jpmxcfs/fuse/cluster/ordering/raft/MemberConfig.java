@@ -100,6 +100,10 @@ final class MemberConfig extends ConfigFollower {
     @Override
     protected void missing(String why) {
         trouble = why;
+        // Without members, Proxmox would take this node for a standalone one.
+        if (current == null && !why.isEmpty()) {
+            Optional.ofNullable(followedBeforeStart()).ifPresent(this::follow);
+        }
     }
 
     @Override

@@ -152,6 +152,22 @@ class MemberConfigTest {
         assertArrayEquals(right.toBytes(), Files.readAllBytes(hostFile));
     }
 
+    @Test
+    void shouldKeepItsMembersAfterARestartWithoutTheFile() throws Exception {
+        // given
+        follower.follow();
+        files.makeDirectory("nodes");
+        files.delete(CorosyncConf.PATH);
+
+        // when
+        MemberConfig restarted = start();
+        restarted.follow();
+
+        // then
+        assertEquals(List.of(ONE, TWO), restarted.members());
+        assertTrue(restarted.trouble().startsWith("corosync.conf is not in the tree"));
+    }
+
     private void writeWithVersion(int version, String nameOfTwo) throws Exception {
         String text =
                 Names.ofBytes(right.toBytes())
