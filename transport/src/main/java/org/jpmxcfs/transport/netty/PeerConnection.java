@@ -469,8 +469,14 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         return Tls.knowsRelay(tls());
     }
 
-    /** Whether an older version would close the connection on this message. */
-    static boolean needsRelay(Message message) {
+    /** Whether the peer reads this message. An older version would close the connection. */
+    boolean reads(Message message) {
+        return message instanceof Message.Reminder
+                ? Tls.knowsReminders(tls())
+                : !needsRelay(message) || knowsRelay();
+    }
+
+    private static boolean needsRelay(Message message) {
         return message instanceof Message.RelayQuery
                 || message instanceof Message.RelayReply
                 || message instanceof Message.Stopped;
@@ -501,6 +507,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 || message instanceof Message.AppliedQuery
                 || message instanceof Message.AppliedReply
                 || needsRelay(message)
+                || message instanceof Message.Reminder
                 || message instanceof Message.CampaignNow;
     }
 

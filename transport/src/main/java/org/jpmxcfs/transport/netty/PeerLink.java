@@ -203,7 +203,7 @@ final class PeerLink {
             return;
         }
         PeerConnection chosen = firstAnswering();
-        if (chosen == null || (PeerConnection.needsRelay(message) && !chosen.knowsRelay())) {
+        if (chosen == null || !chosen.reads(message)) {
             return;
         }
         chosen.send(message);

@@ -27,6 +27,9 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 final class Tls implements AutoCloseable {
     static final String PROTOCOL = "TLSv1.3";
 
+    /** The protocol inside TLS of nodes that also remind a follower of what it acknowledged. */
+    private static final String WITH_REMINDERS = "jpmxcfs/9";
+
     /** The protocol inside TLS of nodes that also relay receipts, and announce their stop. */
     private static final String WITH_RELAY = "jpmxcfs/8";
 
@@ -44,7 +47,13 @@ final class Tls implements AutoCloseable {
      * (ALPN, RFC 7301). The oldest has the same frames, and one connection for two nodes.
      */
     private static final List<String> LINK_PROTOCOLS =
-            List.of(WITH_RELAY, WITH_RECEIPTS, WITH_PROBES, WITH_PATHS, "jpmxcfs/4");
+            List.of(
+                    WITH_REMINDERS,
+                    WITH_RELAY,
+                    WITH_RECEIPTS,
+                    WITH_PROBES,
+                    WITH_PATHS,
+                    "jpmxcfs/4");
 
     private static final int WAITING_MAX = 1024;
     private static final long CLOSE_MILLIS_MAX = 200;
@@ -191,7 +200,12 @@ final class Tls implements AutoCloseable {
     }
 
     static boolean knowsRelay(SslHandler handler) {
-        return WITH_RELAY.equals(handler.engine().getApplicationProtocol());
+        return knowsReminders(handler)
+                || WITH_RELAY.equals(handler.engine().getApplicationProtocol());
+    }
+
+    static boolean knowsReminders(SslHandler handler) {
+        return WITH_REMINDERS.equals(handler.engine().getApplicationProtocol());
     }
 
     @Override

@@ -11,6 +11,8 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node of this version and one that speaks another protocol, or cannot read every message. */
 class OtherVersionTest {
@@ -108,6 +110,25 @@ class OtherVersionTest {
                 assertEquals(
                         new Frame.Carried(new Message.AppliedQuery(3, 7)), older.readAfterPings());
                 assertTrue(one.links.lacksRelay(2));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jpmxcfs/8, false", "jpmxcfs/9, true"})
+    void shouldGetAReminderOnlyIfItCanReadIt(String protocol, boolean isSent) throws IOException {
+        try (SSLServerSocket server = RawTls.listen(other, protocol);
+                TestNode one = new TestNode(cluster.identity(1))) {
+            one.connect(memberAt(server.getLocalPort()));
+            try (RawLink peer = RawLink.welcomed(server, cluster.id)) {
+                peer.read(); // a ping
+                Message reminder = new Message.Reminder(3, 5, 7);
+                Message next = new Message.Stopped(3, 5);
+
+                one.send(2, reminder);
+                one.send(2, next);
+
+                assertEquals(new Frame.Carried(isSent ? reminder : next), peer.readAfterPings());
             }
         }
     }

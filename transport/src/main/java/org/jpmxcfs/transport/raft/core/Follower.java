@@ -193,6 +193,19 @@ final class Follower {
                 : log.committedIndex();
     }
 
+    /** Whether this replica does not know that it had matched a term's leader up to an entry. */
+    boolean hasForgotten(long term, long index) {
+        return term == termState.term() && index > matched();
+    }
+
+    /** Keeps only the committed entries; the leader sends the others again. */
+    void discardUncommitted(Step step) {
+        matchedIndex = 0;
+        if (log.lastIndex() > log.committedIndex()) {
+            log.truncateFrom(log.committedIndex() + 1, step);
+        }
+    }
+
     private long durableMatch() {
         return Math.min(matched(), log.durableIndex());
     }

@@ -54,6 +54,8 @@ final class Leader {
     private long peersAsOf; // index of the committed members that they are; else NO_INDEX
     private boolean active;
     private long openedAt; // index of the entry that opened this leader's term
+    private long createdTerm = Log.UNKNOWN; // of the newest entry that this replica has created
+    private long createdIndex;
     private long heartbeatAtNanos;
     private long committedAtHeartbeat; // index
 
@@ -159,6 +161,8 @@ final class Leader {
                         request.by(),
                         decided);
         log.append(entry, step);
+        createdTerm = entry.term();
+        createdIndex = entry.index();
         int bytes = Weight.of(entry);
         backlog.addLast(new Uncommitted(entry.index(), origin, bytes));
         backlogBytes += bytes;
@@ -447,11 +451,9 @@ final class Leader {
         }
         peer.knowsCommitted(reply.committed());
         if (reply.accepted()) {
-            accepted(
-                    from,
-                    peer,
-                    isPossible(reply.index()) ? reply.index() : reply.prevIndex(),
-                    step);
+            if (isPossible(reply.index())) {
+                accepted(from, peer, reply.index(), step);
+            }
             peer.received(reply.prevIndex(), step.nowNanos);
             reviewCatchUp(peer, step.nowNanos);
         } else {
@@ -475,7 +477,15 @@ final class Leader {
 
     private void replied(int from, Message.HeartbeatReply reply, Step step) {
         Progress peer = heard(from, reply.incarnation(), reply.doubtful(), step);
-        if (peer != null && reply.index() > peer.matchIndex && isPossible(reply.index())) {
+        if (peer == null) {
+            return;
+        }
+        if (reply.index() < peer.matchIndex) {
+            // Only the peer can tell whether the reply was overtaken, or it has forgotten entries.
+            step.send(
+                    from,
+                    new Message.Reminder(termState.term(), peer.incarnation, peer.matchIndex));
+        } else if (reply.index() > peer.matchIndex && isPossible(reply.index())) {
             accepted(from, peer, reply.index(), step);
         }
     }
@@ -587,6 +597,24 @@ final class Leader {
         if (keepAfter > log.mark().index()) {
             log.dropUpTo(keepAfter, step);
         }
+    }
+
+    // --- rollback of this replica ---------------------------------------------------------------
+
+    /** Whether only this replica can have created such an entry, and it does not know of that. */
+    boolean hasForgotten(long term, long index) {
+        return term == createdTerm && index > createdIndex;
+    }
+
+    /** Whether this start of a peer has the entry that opened the term, and so no other history. */
+    boolean isFollowedBy(int id, long incarnation) {
+        Progress peer = peers.get(id);
+        return peer != null && peer.incarnation == incarnation && peer.matchIndex >= openedAt;
+    }
+
+    /** The rollback is known, so the forgotten entries may come back. */
+    void rolledBack() {
+        createdTerm = Log.UNKNOWN;
     }
 
     // --- peers without quorum -------------------------------------------------------------------

@@ -25,7 +25,7 @@ public final class RecoveryDoubt {
     private static final long NONE = -1;
     private static final long WAIT_NANOS_MAX = 60_000_000_000L;
 
-    private final long incarnation;
+    private long incarnation;
     private Doubt doubt;
     private boolean overdue;
     private long waitsSinceNanos; // since the last commit that it heard of
@@ -56,6 +56,16 @@ public final class RecoveryDoubt {
      */
     public boolean wasOverdue() {
         return overdue;
+    }
+
+    /** Begins again, as after a power failure. The new incarnation tells the leader so. */
+    void rolledBack(long newIncarnation, Step step) {
+        incarnation = newIncarnation;
+        doubt = doubt.or(Doubt.UNSYNCED);
+        waitsSinceNanos = step.nowNanos;
+        settled = false;
+        target = NONE;
+        step.recordsRollback = true;
     }
 
     /** A majority has committed something. */

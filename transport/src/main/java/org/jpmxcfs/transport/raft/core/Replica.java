@@ -30,6 +30,8 @@ public final class Replica {
     private final Submissions submissions;
     private final Receipts receipts;
     private final LeaderContact contact;
+    private final RollbackEvidence rollbackEvidence;
+    private final RandomGenerator random;
 
     private boolean hasStepped;
     private boolean hasSavedBallot; // in the last step
@@ -68,6 +70,8 @@ public final class Replica {
         reconfiguration = new Reconfiguration(termState, log, leader);
         submissions = new Submissions(termState, leader, settings);
         receipts = new Receipts(termState, log, leader);
+        rollbackEvidence = new RollbackEvidence(recoveryDoubt, follower, leader);
+        this.random = random;
     }
 
     /**
@@ -91,8 +95,12 @@ public final class Replica {
             submissions.abandon(step); // before the input can renew the lease
         }
         log.trim(leader.replicatedIndex());
-        recoveryDoubt.expire(step);
-        handle(input, step);
+        if (!log.isInstalling && rollbackEvidence.isIn(input)) {
+            recoverFromRollback(step);
+        } else {
+            recoveryDoubt.expire(step);
+            handle(input, step);
+        }
         if (leader.isActive() && !termState.isLeader()) {
             leader.end();
         }
@@ -114,7 +122,7 @@ public final class Replica {
             leader.replicate(step);
         }
         for (Entry entry : log.takeUndelivered()) {
-            step.deliver(entry, submissions.takeDelivered(entry, step.nowNanos));
+            step.deliver(entry, submissions.takeDelivered(entry, step));
         }
         recoveryDoubt.delivered(log.deliveredIndex());
         contact.applied(log.deliveredIndex());
@@ -123,6 +131,18 @@ public final class Replica {
         }
         hasSavedBallot = step.ballot != null;
         return step;
+    }
+
+    /**
+     * Continues like a new start in doubt. Requests and entries that were created since the
+     * rollback may reuse the numbers and indexes of forgotten ones, so none of them is kept.
+     */
+    private void recoverFromRollback(Step step) {
+        recoveryDoubt.rolledBack(random.nextLong(Long.MAX_VALUE) | 1, step);
+        termState.withdraw(step.nowNanos);
+        leader.rolledBack();
+        submissions.abandon(step);
+        follower.discardUncommitted(step);
     }
 
     private void handle(Input input, Step step) {
@@ -283,7 +303,7 @@ public final class Replica {
             receipts.confirm(reply.node(), reply.index());
         } else if (message instanceof Message.Stopped stop) {
             leader.stopped(from, stop);
-        } else {
+        } else if (!(message instanceof Message.Reminder)) { // only for RollbackEvidence
             receiveOfRaft(from, message, step);
         }
     }

@@ -28,6 +28,7 @@ public final class Step {
     SnapshotMetadata installed; // null for none
     SnapshotMetadata droppedUpTo; // null if no entry is dropped
     boolean recordsTrust;
+    boolean recordsRollback;
 
     record Outgoing(int to, Message message) {}
 
@@ -66,6 +67,9 @@ public final class Step {
          * of the machine, or after an orderly stop, need not doubt it.
          */
         void recordTrust() throws E;
+
+        /** Records that the machine was rolled back, so that a start doubts the journal, too. */
+        default void recordRollback() throws E {}
     }
 
     /**
@@ -141,6 +145,9 @@ public final class Step {
     }
 
     private <E extends Exception> void store(Storage<E> storage) throws E {
+        if (recordsRollback) {
+            storage.recordRollback();
+        }
         if (ballot != null) {
             storage.saveBallot(ballot);
         }

@@ -90,7 +90,7 @@ final class Submissions {
     /**
      * Removes the request of a delivered entry, and returns its number if a caller waits; else 0.
      */
-    long takeDelivered(Entry entry, long nowNanos) {
+    long takeDelivered(Entry entry, Step step) {
         if (entry.origin() != termState.self()) {
             return 0;
         }
@@ -98,13 +98,18 @@ final class Submissions {
         if (found == null) {
             return 0;
         }
+        if (found.request.timeMillis() != entry.timeMillis()) {
+            // A clone has used this number, or this node before a rollback.
+            step.refuse(entry.requestId(), Refusal.TIMED_OUT);
+            return 0;
+        }
         // If the repetition was answered at once, the line is not slow: it has lost the others,
         // too.
-        boolean isPrompt = nowNanos - found.sentNanos < RaftSettings.HEARTBEAT_NANOS;
+        boolean isPrompt = step.nowNanos - found.sentNanos < RaftSettings.HEARTBEAT_NANOS;
         deliveredAs =
                 Math.max(deliveredAs, Math.max(found.sentAs, isPrompt ? found.repeatedAs : 0));
         repeatCount = 0;
-        deliveredNanos = nowNanos;
+        deliveredNanos = step.nowNanos;
         return entry.requestId();
     }
 

@@ -251,6 +251,12 @@ public final class TermState {
         resetElectionTimer(1, nowNanos);
     }
 
+    /** Ends this node's leadership or candidacy. */
+    void withdraw(long nowNanos) {
+        votes.clear();
+        loseLeader(Role.FOLLOWER, nowNanos);
+    }
+
     private void saveBallot(Ballot newBallot, Step step) {
         ballot = newBallot;
         step.ballot = newBallot;

@@ -259,6 +259,11 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     }
 
     @Override
+    public void recordRollback() {
+        rollback.recordRollback();
+    }
+
+    @Override
     public boolean isDurableAtOnce() {
         return isDurableAtOnce;
     }

@@ -170,6 +170,14 @@ public final class RollbackDetector {
         inMemory.putLong(INDEX, lastIndex);
     }
 
+    /** The records were rolled back together with the journal, as a peer has revealed. */
+    void recordRollback() {
+        LOG.warn(
+                "this member has forgotten changes, as after the rollback of its virtual machine to a snapshot with RAM: it fetches them again, and meanwhile counts as a member that lost power");
+        inMemory.putLong(TRUSTED, 0);
+        writeToDisk(false);
+    }
+
     /** This member has caught up with everything that it may have forgotten. */
     void recordTrust() {
         inMemory.putLong(TRUSTED, 1);

@@ -137,6 +137,12 @@ public sealed interface Message {
     /** Answers {@link RelayQuery} if that member has replied, or is known to have no quorum. */
     record RelayReply(long term, int node, long index) implements Message {}
 
+    /**
+     * Tells a follower up to which entry it has acknowledged the journal of this term's leader,
+     * after it has reported less. Not answered; see {@code RollbackEvidence}.
+     */
+    record Reminder(long term, long incarnation, long index) implements Message {}
+
     /** The last message of a replica. This incarnation has no quorum, and never gets it again. */
     record Stopped(long term, long incarnation) implements Message {}
 }

@@ -47,6 +47,7 @@ public final class MessageCodec {
     private static final byte RELAY_QUERY = 14;
     private static final byte RELAY_REPLY = 15;
     private static final byte STOPPED = 16;
+    private static final byte REMINDER = 17;
 
     private MessageCodec() {}
 
@@ -109,6 +110,8 @@ public final class MessageCodec {
             begin(RELAY_REPLY, m, out).putInt(m.node()).putLong(m.index());
         } else if (message instanceof Message.Stopped m) {
             begin(STOPPED, m, out).putLong(m.incarnation());
+        } else if (message instanceof Message.Reminder m) {
+            begin(REMINDER, m, out).putLong(m.incarnation()).putLong(m.index());
         } else {
             throw new IllegalArgumentException(
                     "internal error: cannot encode a Raft message of unknown type: " + message);
@@ -232,6 +235,7 @@ public final class MessageCodec {
             case APPLIED_REPLY -> new Message.AppliedReply(term, number(in));
             case RELAY_QUERY -> new Message.RelayQuery(term, in.getInt(), number(in));
             case RELAY_REPLY -> new Message.RelayReply(term, in.getInt(), number(in));
+            case REMINDER -> new Message.Reminder(term, in.getLong(), number(in));
             case STOPPED -> new Message.Stopped(term, in.getLong());
             default -> throw new MalformedException("message of unknown kind " + kind);
         };

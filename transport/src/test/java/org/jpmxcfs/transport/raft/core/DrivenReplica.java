@@ -288,6 +288,11 @@ final class DrivenReplica
     }
 
     @Override
+    public void recordRollback() {
+        effects.add("rollback");
+    }
+
+    @Override
     public void persist(long newTicket) {
         ticket = newTicket;
     }

@@ -48,6 +48,13 @@ class RollbackDetectorTest {
     }
 
     @Test
+    void shouldDoubtTheSameDirectoryAfterARollbackWithMemory() throws IOException {
+        before.recordRollback();
+
+        assertTrue(open(journal(VOTE, 10)).isDoubtful());
+    }
+
+    @Test
     void shouldStayInDoubtUntilTrustIsRecorded() throws IOException {
         // given
         RollbackDetector doubtful = open(journal(VOTE, 9));

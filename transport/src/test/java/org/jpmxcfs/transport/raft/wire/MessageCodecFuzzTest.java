@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class MessageCodecFuzzTest {
     private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 20_000;
-    private static final int KINDS = 16;
+    private static final int KINDS = 17;
 
     private final RandomGenerator random = new SplittableRandom(SEED);
     private final RandomEntries entries = new RandomEntries(random);
@@ -140,6 +140,7 @@ class MessageCodecFuzzTest {
             case 12 -> new Message.RelayQuery(term, random.nextInt(), number());
             case 13 -> new Message.RelayReply(term, random.nextInt(), number());
             case 14 -> new Message.Stopped(term, random.nextLong());
+            case 15 -> new Message.Reminder(term, random.nextLong(), number());
             default -> new Message.CampaignNow(term);
         };
     }

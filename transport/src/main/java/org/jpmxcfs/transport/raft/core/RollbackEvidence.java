@@ -1,0 +1,51 @@
+package org.jpmxcfs.transport.raft.core;
+
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.transport.raft.wire.Message;
+
+/**
+ * Recognizes that this replica's machine was rolled back to a snapshot that includes its memory.
+ *
+ * <p>Such a replica has not restarted, and its memory agrees with its disk. Only a peer can reveal
+ * the rollback, by naming an entry that this replica has acknowledged or created, and does not
+ * know. A running replica forgets neither, so a delayed or repeated message is never evidence.
+ */
+record RollbackEvidence(RecoveryDoubt recoveryDoubt, Follower follower, Leader leader) {
+    boolean isIn(Input input) {
+        if (input instanceof Input.Replied replied) {
+            for (Input.Received reply : replied.replies()) {
+                if (isIn(reply)) {
+                    return true;
+                }
+            }
+        }
+        return input instanceof Input.Received received
+                && isIn(received.from(), received.message());
+    }
+
+    private boolean isIn(int from, Message message) {
+        if (message instanceof Message.Reminder reminder) {
+            return reminder.incarnation() == recoveryDoubt.incarnation()
+                    && follower.hasForgotten(reminder.term(), reminder.index());
+        } else if (message instanceof Message.Append append) {
+            return hasForgottenEntryOf(append);
+        } else if (message instanceof Message.AppendReply reply) {
+            return reply.accepted()
+                    && leader.hasForgotten(reply.term(), reply.index())
+                    && leader.isFollowedBy(from, reply.incarnation());
+        } else if (message instanceof Message.HeartbeatReply reply) {
+            return leader.hasForgotten(reply.term(), reply.index())
+                    && leader.isFollowedBy(from, reply.incarnation());
+        }
+        return false;
+    }
+
+    private boolean hasForgottenEntryOf(Message.Append append) {
+        for (Entry entry : append.entries()) {
+            if (leader.hasForgotten(entry.term(), entry.index())) {
+                return true;
+            }
+        }
+        return leader.hasForgotten(append.prevTerm(), append.prevIndex());
+    }
+}
