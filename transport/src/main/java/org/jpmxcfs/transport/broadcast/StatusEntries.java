@@ -102,6 +102,11 @@ public final class StatusEntries {
         return refusal;
     }
 
+    /** Whether a key is that of a sample, which its receiver takes for a new measurement. */
+    public static boolean isSample(String key) {
+        return key.startsWith(SAMPLE_PREFIX);
+    }
+
     /** Takes over an entry that another node has set. Checked as strictly as one of this node. */
     public Optional<StatusRefusal> receive(String node, String key, byte[] value) {
         return put(node, key, value.clone());
@@ -200,7 +205,7 @@ public final class StatusEntries {
         if (key.isEmpty() || key.length() > KEY_BYTES_MAX) {
             return Optional.of(StatusRefusal.INVALID);
         }
-        if (key.startsWith(SAMPLE_PREFIX)) {
+        if (isSample(key)) {
             return putSample(key.substring(SAMPLE_PREFIX.length()), value);
         }
         return key.equals(ADDRESS_KEY) ? putAddress(node, value) : putEntry(node, key, value);

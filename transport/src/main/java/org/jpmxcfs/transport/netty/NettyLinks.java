@@ -49,7 +49,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     /** Limit for simultaneous handshakes: on a busy machine, more would all exceed their time. */
     private static final int SECURING_MAX = 4;
 
-    /** Most published keys: the status entries of a node, and as many samples. */
+    /** Most retained keys: the status entries of a node, and as many deleted ones. */
     static final int KEYS_MAX = 8192;
 
     /**
@@ -67,6 +67,8 @@ public final class NettyLinks implements Links, AutoCloseable {
     private static final long AWAKE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(70);
 
     private static final long BUSY_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private record Publication(byte[] value, boolean isRetained) {}
 
     // What all connections share.
     final EventLoop loop;
@@ -94,7 +96,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     private long tickedNanos = System.nanoTime();
     private boolean isTickSoon;
     // By key: however long the loop is held up, one value of each waits for it. Any thread.
-    private final Map<String, byte[]> unpublished = new LinkedHashMap<>(); // guarded by itself
+    private final Map<String, Publication> unpublished = new LinkedHashMap<>(); // guarded by itself
     private final Alarm nextValues;
     private long valuesDueNanos = System.nanoTime(); // the earliest time for more values
     private final Map<Integer, PeerLink> byId = new HashMap<>();
@@ -437,6 +439,15 @@ public final class NettyLinks implements Links, AutoCloseable {
      * @throws IllegalArgumentException if the key or value is too long, or the key is empty
      */
     public void publish(String key, byte[] value) {
+        publish(key, value, true);
+    }
+
+    /** As {@link #publish}, but only for the members that are connected now. */
+    public void publishOnce(String key, byte[] value) {
+        publish(key, value, false);
+    }
+
+    private void publish(String key, byte[] value, boolean isRetained) {
         if (key.isEmpty()
                 || key.length() > FrameCodec.KEY_BYTES_MAX
                 || value.length > FrameCodec.VALUE_BYTES_MAX) {
@@ -450,7 +461,7 @@ public final class NettyLinks implements Links, AutoCloseable {
         boolean isFirst;
         synchronized (unpublished) {
             isFirst = unpublished.isEmpty();
-            unpublished.put(key, value.clone());
+            unpublished.put(key, new Publication(value.clone(), isRetained));
         }
         if (isFirst) {
             runOnLoop(this::sendUnpublishedWhenDue);
@@ -467,18 +478,19 @@ public final class NettyLinks implements Links, AutoCloseable {
     }
 
     private void sendUnpublished() {
-        Map<String, byte[]> taken;
+        Map<String, Publication> taken;
         synchronized (unpublished) {
             taken = new LinkedHashMap<>(unpublished);
             unpublished.clear();
         }
-        List<String> stored = new ArrayList<>();
-        for (Map.Entry<String, byte[]> value : taken.entrySet()) {
-            if (store(value.getKey(), value.getValue())) {
-                stored.add(value.getKey());
-            }
-        }
-        byId.values().forEach(peerLink -> peerLink.sendValues(stored));
+        Map<String, byte[]> sent = new LinkedHashMap<>();
+        taken.forEach(
+                (key, next) -> {
+                    if (!next.isRetained() || store(key, next.value())) {
+                        sent.put(key, next.value());
+                    }
+                });
+        byId.values().forEach(peerLink -> peerLink.sendValues(sent));
         valuesDueNanos = System.nanoTime() + VALUES_PAUSE_NANOS * byId.size();
     }
 

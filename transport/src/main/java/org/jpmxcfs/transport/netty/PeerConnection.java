@@ -24,11 +24,11 @@ import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -116,7 +116,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     private final Queue<ByteBuf> queue = new ArrayDeque<>(); // messages; the first sent in part
     private long queuedBytes;
-    private final Set<String> unsentKeys = new LinkedHashSet<>();
+    private final Map<String, byte[]> unsentValues = new LinkedHashMap<>();
     private boolean isValueNext;
     private boolean isSending;
     private boolean hasUnflushedMessages;
@@ -549,8 +549,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         sendQueued();
     }
 
-    void sendValues(Iterable<String> keys) {
-        keys.forEach(unsentKeys::add);
+    void sendValues(Map<String, byte[]> values) {
+        unsentValues.putAll(values);
         if (path.peer.hasSeveralPaths()) {
             expectAnswer(); // so that values do not wait on a dead path for its next idle ping
         }
@@ -577,11 +577,12 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     /** Writes a value, a message or a piece of one; returns false if nothing is left. */
     private boolean writeNext() {
         ByteBuf message = queue.peek();
-        if (!unsentKeys.isEmpty() && (isValueNext || message == null)) {
+        if (!unsentValues.isEmpty() && (isValueNext || message == null)) {
             isValueNext = false;
-            String key = unsentKeys.iterator().next();
-            unsentKeys.remove(key);
-            write(encode(new Frame.Value(key, links.values.getOrDefault(key, new byte[0]))));
+            String key = unsentValues.keySet().iterator().next();
+            byte[] queued = unsentValues.remove(key);
+            // A newer value may have taken another path meanwhile.
+            write(encode(new Frame.Value(key, links.values.getOrDefault(key, queued))));
             return true;
         }
         isValueNext = true;

@@ -172,7 +172,7 @@ final class PeerLink {
         }
         path.onOpened(fresh);
         if (path == valuePath) {
-            fresh.sendValues(links.values.keySet());
+            fresh.sendValues(links.values);
         }
         chooseValuePath();
         scheduleReview();
@@ -241,9 +241,9 @@ final class PeerLink {
     }
 
     /** Sends the values of changed keys. They keep to one path, so that they stay in order. */
-    void sendValues(Iterable<String> keys) {
+    void sendValues(Map<String, byte[]> values) {
         if (valuePath != null) {
-            valuePath.sendValues(keys);
+            valuePath.sendValues(values);
         }
     }
 
@@ -253,7 +253,7 @@ final class PeerLink {
                 paths.stream().filter(path -> path.open() != null).findFirst().orElse(null);
         if (first != valuePath && !closed) {
             valuePath = first;
-            sendValues(links.values.keySet());
+            sendValues(links.values);
         }
     }
 

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -266,10 +267,10 @@ final class PeerPath {
     }
 
     /** Sends the values of changed keys on all connections: any may be closed soon. */
-    void sendValues(Iterable<String> keys) {
+    void sendValues(Map<String, byte[]> values) {
         for (PeerConnection connection : List.copyOf(connections)) {
             if (connection.isOpen()) {
-                connection.sendValues(keys);
+                connection.sendValues(values);
             }
         }
     }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -301,6 +302,24 @@ class NettyLinksTest {
             successor.awaitUp(1);
             log.await("node8 with id 8 is not a member in corosync.conf; a removed node");
             assertFalse(stranded.changes.contains("8 up"));
+        }
+    }
+
+    @Test
+    void shouldSendASampleOnlyToTheMembersThatAreConnected() throws IOException {
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2));
+                TestNode late = new TestNode(cluster.identity(3))) {
+            one.connect(two);
+            one.awaitUp(2);
+            one.links.publishOnce("sample", new byte[] {'1'});
+            one.publish("key", "value");
+            two.awaitPublished(1, "sample", "1");
+
+            one.connect(two, late);
+
+            late.awaitPublished(1, "key", "value");
+            assertEquals(Map.of("1/key", "value"), late.published);
         }
     }
 

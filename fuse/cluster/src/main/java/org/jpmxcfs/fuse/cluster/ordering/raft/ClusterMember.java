@@ -160,7 +160,7 @@ public final class ClusterMember extends ClusterOrdering {
                         loop.executor(),
                         watch,
                         rejoin,
-                        (key, value) -> links.publish(key, value));
+                        () -> links);
     }
 
     // --- start and stop -------------------------------------------------------------------------

@@ -3,7 +3,7 @@ package org.jpmxcfs.fuse.cluster.ordering.raft;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jpmxcfs.fuse.status.MemberReport;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Entry;
@@ -12,6 +12,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.broadcast.StatusReceiver;
+import org.jpmxcfs.transport.netty.NettyLinks;
 import org.jpmxcfs.transport.raft.node.Alarm;
 import org.jpmxcfs.transport.raft.node.ClusterSequencer;
 import org.jpmxcfs.transport.raft.node.ClusterStatus;
@@ -46,7 +47,7 @@ final class MemberExchange {
     private final MemberConfig config;
     private final WatchThread watch;
     private final Rejoin rejoin;
-    private final BiConsumer<String, byte[]> links;
+    private final Supplier<NettyLinks> links;
     private final MemberReports reports = new MemberReports();
     private final Divergence divergence;
     private final ClusterVerification verification;
@@ -61,11 +62,7 @@ final class MemberExchange {
     private int promptReports; // go out in each round, so that others compare the clocks
     private List<Integer> voters = List.of();
 
-    /**
-     * Publishes nothing before the first {@link #round}.
-     *
-     * @param links publishes a value under a key
-     */
+    /** Publishes nothing before the first {@link #round}. */
     MemberExchange(
             LinkIdentity identity,
             Materializer materializer,
@@ -74,7 +71,7 @@ final class MemberExchange {
             ScheduledExecutorService loop,
             WatchThread watch,
             Rejoin rejoin,
-            BiConsumer<String, byte[]> links) {
+            Supplier<NettyLinks> links) {
         this.identity = identity;
         this.materializer = materializer;
         this.sequencer = sequencer;
@@ -99,7 +96,11 @@ final class MemberExchange {
     }
 
     void publishStatusEntry(String key, byte[] value) {
-        links.accept(STATUS + key, value);
+        if (StatusEntries.isSample(key)) {
+            links.get().publishOnce(STATUS + key, value);
+        } else {
+            links.get().publish(STATUS + key, value);
+        }
     }
 
     MemberReports reports() {
@@ -215,7 +216,7 @@ final class MemberExchange {
 
     private void publishDigest() {
         if (sequencer.isQuorate() && !sequencer.isBehind()) {
-            verification.answer().ifPresent(digest -> links.accept(DIGEST_KEY, digest));
+            verification.answer().ifPresent(digest -> links.get().publish(DIGEST_KEY, digest));
         }
     }
 
@@ -233,7 +234,7 @@ final class MemberExchange {
             MemberReport report = ownReport(System.currentTimeMillis());
             announced = report;
             announcedNanos = System.nanoTime();
-            links.accept(REPORT_KEY, StatusJson.bytes(report));
+            links.get().publish(REPORT_KEY, StatusJson.bytes(report));
         } catch (RuntimeException e) {
             LOG.error("cannot send the status of this node to the other nodes", e);
         }
@@ -250,7 +251,7 @@ final class MemberExchange {
     private final class Resync implements Divergence.Remedy {
         @Override
         public void publish(byte[] value) {
-            links.accept(CHECKSUMS_KEY, value);
+            links.get().publish(CHECKSUMS_KEY, value);
         }
 
         @Override
