@@ -372,6 +372,33 @@ enum SabotageKind {
             ClusterScenario.RANDOM_OPERATOR,
             50),
 
+    TRUNCATED_VOTERS_KEPT(
+            "a member keeps the voters of an entry that it has truncated",
+            "Ongaro, 4.1",
+            "transport.raft.core.Membership",
+            "history.remove(history.size() - 1); } indexNewest();",
+            "history.remove(history.size() - 1); }",
+            ClusterScenario.RANDOM_OPERATOR,
+            50),
+
+    ROLLED_BACK_FOLLOWER_IGNORED(
+            "a follower that was rolled back with its memory is not reminded of its entries",
+            "own rule",
+            "transport.raft.core.Leader",
+            "reply.index() < peer.matchIndex",
+            "false",
+            ClusterScenario.RANDOM_OPERATOR,
+            50),
+
+    ROLLED_BACK_LEADER_KEEPS_ENTRIES(
+            "a leader that was rolled back with its memory keeps what it has ordered since",
+            "own rule",
+            "transport.raft.core.Replica",
+            "follower.discardUncommitted(step);",
+            "",
+            ClusterScenario.RANDOM_OPERATOR,
+            100),
+
     OLD_DAMAGE_ENDS_LEADER(
             "a leader ends at an old entry that it cannot read",
             "own rule",

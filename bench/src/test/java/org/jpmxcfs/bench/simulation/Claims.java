@@ -91,7 +91,9 @@ final class Claims {
             hungNanos = now;
         }
         steppedNanos = now;
-        if (input instanceof Input.Received received) {
+        if (input instanceof Input.Replied replied) {
+            replied.replies().forEach(reply -> heardNanos.put(reply.from(), heard));
+        } else if (input instanceof Input.Received received) {
             heardNanos.put(received.from(), heard);
             OptionalLong committed = committedByLeader(received.message());
             if (committed.isPresent() && received.message().term() == term) {

@@ -104,6 +104,10 @@ final class Moves {
                 move.target.id());
     }
 
+    boolean isIdle() {
+        return waiting.isEmpty();
+    }
+
     void checkWaits() {
         waiting.values().removeIf(move -> !move.origin.isRunning());
         for (Move move : waiting.values()) {

@@ -22,6 +22,9 @@ final class Operator {
     /** The limit from the start of a member to its quorum, also after a long absence. */
     private static final long QUORUM_NANOS_MAX = 30 * SECONDS;
 
+    /** How long a member that has lost entries waits for absent members that may have them. */
+    private static final long DOUBT_NANOS = 60 * SECONDS;
+
     /** The changes of a long absence would take over a minute on this line. */
     private static final int SLOW_LINE_BYTES = 7000;
 
@@ -33,9 +36,12 @@ final class Operator {
         ADD,
         REMOVE,
         REMOVE_NEEDED,
+        SEPARATE,
+        ABANDON_CHANGE,
         REPLACE,
         EMPTY,
         CLONE,
+        ROLL_BACK,
         KEEP_AWAY,
         DAMAGE_OLD_ENTRY,
         ELECT
@@ -68,6 +74,9 @@ final class Operator {
             case ADD -> add();
             case REMOVE -> remove(node);
             case REMOVE_NEEDED -> removeNeeded(node);
+            case SEPARATE -> separate(node);
+            case ABANDON_CHANGE -> abandonChange(node);
+            case ROLL_BACK -> rollBack(node);
             case REPLACE -> {
                 add();
                 remove(node);
@@ -97,9 +106,18 @@ final class Operator {
     }
 
     private boolean isSpare(SimulatedNode node) {
-        List<Member> voters = leader().replica().members().stream().filter(Member::voter).toList();
-        long running = voters.stream().map(this::nodeOf).filter(n -> n != node && n.isUp()).count();
-        return 2 * running > voters.size();
+        return 2 * runningVoterCountWithout(node) > voters().size();
+    }
+
+    private long runningVoterCountWithout(SimulatedNode node) {
+        return voters().stream().filter(voter -> voter != node && voter.isUp()).count();
+    }
+
+    private List<SimulatedNode> voters() {
+        return leader().replica().members().stream()
+                .filter(Member::voter)
+                .map(this::nodeOf)
+                .toList();
     }
 
     /** A machine that is no member joins, with a new disk. */
@@ -131,17 +149,91 @@ final class Operator {
 
     /** The slip that does harm: all other members that can be spared are down. */
     private void removeNeeded(SimulatedNode node) {
+        stopAllSpareBut(node);
+        remove(node);
+        requireChanges();
+        elect();
+        requireChanges();
+        startAll();
+    }
+
+    private void stopAllSpareBut(SimulatedNode node) {
         for (SimulatedNode other : members()) {
             if (other != node && other != leader()) {
                 stop(other);
             }
         }
         requireChanges();
+    }
+
+    /**
+     * The steps of {@code node separate}: the member asks for its removal, and stops once that is
+     * committed. If the leader holds the removal back, the member withdraws it and keeps running.
+     */
+    private void separate(SimulatedNode node) {
+        if (random.nextBoolean()) {
+            stopAllSpareBut(node);
+        }
+        List<Member> before = run.wanted();
         remove(node);
         requireChanges();
-        elect();
+        if (leader().replica().committedMembers().contains(run.member(node.id()))) {
+            run.want(before);
+        } else {
+            node.crash();
+        }
+    }
+
+    /**
+     * The leader is cut off with an uncommitted removal, which the operator then withdraws. The
+     * next leader replaces that entry, so the first one must count the member as a voter again.
+     */
+    private void abandonChange(SimulatedNode node) {
+        SimulatedNode first = leader();
+        if (node == first || !isSpare(first)) {
+            return;
+        }
+        List<Member> before = run.wanted();
+        run.connectOnly(run.nodes().stream().filter(n -> n != first).toArray(SimulatedNode[]::new));
+        remove(node);
+        run.runFor(100 * MILLIS);
+        run.want(before);
+        run.runFor(5 * SECONDS);
+        run.network().heal();
+        for (int i = 0; i < before.size() && leader() != first; i++) {
+            run.runFor(SECONDS);
+            leader().step(new Input.TransferLeadership());
+            run.runFor(SECONDS);
+        }
+    }
+
+    /** The member's machine is rolled back to a snapshot with RAM, and a client writes there. */
+    private void rollBack(SimulatedNode node) {
+        awaitRest();
+        if (!node.isUp() || !isWanted(node) || runningVoterCountWithout(node) == 0) {
+            return;
+        }
+        boolean waitsForAbsent = !isSpare(node);
+        SimulatedNode.MachineSnapshot snapshot = node.new MachineSnapshot();
+        change(5 + random.nextInt(40));
         requireChanges();
-        startAll();
+        if (random.nextInt(3) == 0) {
+            elect();
+            requireChanges();
+        }
+        awaitRest();
+        node.crash();
+        run.runFor(random.nextLong(100 * MILLIS, 2 * SECONDS));
+        snapshot.rollBack();
+        if (random.nextBoolean()) {
+            run.clients().submit(node);
+        }
+        run.runFor(waitsForAbsent ? DOUBT_NANOS : 5 * SECONDS);
+    }
+
+    private void awaitRest() {
+        run.runFor(SECONDS);
+        run.runUntil("operator: the end of all moves", QUORUM_NANOS_MAX, run.moves()::isIdle);
     }
 
     /** A member loses its data directory with its key, so it is removed and joins again. */

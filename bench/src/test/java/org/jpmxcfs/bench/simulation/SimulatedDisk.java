@@ -75,6 +75,14 @@ final class SimulatedDisk {
         forget(true);
     }
 
+    /** The whole machine is as at the copy. Numbers of requests follow the clock, as above. */
+    void rollBackTo(SimulatedDisk copy) {
+        long usedRequestBlocks = requestBlock;
+        putBack(copy);
+        requestBlock = usedRequestBlocks;
+        forgetCopy();
+    }
+
     /** Everything is gone but the ballot, so that no vote is given twice. */
     void rejoin() {
         Ballot kept = ballot;

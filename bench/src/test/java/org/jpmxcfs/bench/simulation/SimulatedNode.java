@@ -1,6 +1,7 @@
 package org.jpmxcfs.bench.simulation;
 
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -40,6 +41,9 @@ final class SimulatedNode
     /** The others close their connections to a node that does not answer for so long. */
     private static final long DISCONNECT_NANOS = 2500 * MILLIS;
 
+    /** The longest time for which an idle node collects replies. */
+    private static final long BATCH_NANOS_MAX = MILLIS;
+
     /** The kinds of I/O on a node, each with its longest time on a healthy machine. */
     enum Io {
         /** Into the page cache: an entry, or a part of a snapshot. */
@@ -66,6 +70,8 @@ final class SimulatedNode
     private SimulatedDisk copy; // an older one, to be put back; null before the first
     private final Map<Io, Latency> latencies = new EnumMap<>(Io.class);
     private final Map<Long, Long> tokens = new HashMap<>(); // of clients, by number of the request
+    private final List<Input.Received> replies = new ArrayList<>(); // of the present batch
+    private long repliedNanos; // when the newest of them has arrived
     private Replica replica; // null while down
     private SimulatedLoop loop; // of the newest start
     private Claims claims; // likewise
@@ -84,6 +90,7 @@ final class SimulatedNode
     private boolean dies; // in this step
     private boolean isDiskHanging;
     private boolean wasCloned;
+    private long repeatedTerm; // after a rollback: as its leader, it uses indexes a second time
 
     SimulatedNode(Simulation simulation, RandomGenerator random, int id, List<Member> founders) {
         this.simulation = simulation;
@@ -154,12 +161,7 @@ final class SimulatedNode
         if (isUp()) {
             crash();
         }
-        loop = new SimulatedLoop(simulation, this::wasBlocked);
-        lease = QuorumLease.NONE;
-        readLease = QuorumLease.UNLIMITED;
-        alarmAtNanos = Long.MAX_VALUE;
-        diesSoon = false;
-        isDiskHanging = false;
+        startLoop();
         ReplicaRecovery recovery = disk.recover();
         state = disk.view().copy();
         tree = new AppliedTree(disk.tree());
@@ -179,6 +181,20 @@ final class SimulatedNode
                         random,
                         simulation.now());
         claims = new Claims(simulation, this);
+        startWork();
+    }
+
+    private void startLoop() {
+        loop = new SimulatedLoop(simulation, this::wasBlocked);
+        lease = QuorumLease.NONE;
+        readLease = QuorumLease.UNLIMITED;
+        alarmAtNanos = Long.MAX_VALUE;
+        diesSoon = false;
+        isDiskHanging = false;
+        replies.clear();
+    }
+
+    private void startWork() {
         simulation.oracle().started(this);
         step(new Input.Wanted(simulation.wanted()));
         flushLater();
@@ -215,6 +231,37 @@ final class SimulatedNode
         clone.disk.forget(true);
         wasCloned = true;
         return clone;
+    }
+
+    /** A snapshot of the running machine with its RAM. No I/O may be under way when it is taken. */
+    final class MachineSnapshot {
+        private final SimulatedDisk savedDisk = disk.copy();
+        private final AppliedState savedState = state.copy();
+        private final FakeStore savedTree = tree.flushed();
+        private final Replica savedReplica = replica;
+        private final RequestNumbers savedNumbers = numbers;
+        private final Claims savedClaims = claims;
+        private final byte[] savedSnapshot = snapshot;
+        private final long savedSnapshotIndex = snapshotIndex;
+        private final MemoryImage memory = new MemoryImage(replica, numbers, claims);
+
+        /** The process continues from the snapshot, and takes the time in between for a pause. */
+        void rollBack() {
+            crash();
+            startLoop();
+            disk.rollBackTo(savedDisk);
+            state = savedState.copy();
+            tree = new AppliedTree(savedTree);
+            replica = savedReplica;
+            numbers = savedNumbers;
+            claims = savedClaims;
+            snapshot = savedSnapshot;
+            snapshotIndex = savedSnapshotIndex;
+            memory.restore();
+            repeatedTerm = replica.termState().term();
+            simulation.network().reconnect(id);
+            startWork();
+        }
     }
 
     /** Takes a copy of its disk. */
@@ -272,8 +319,24 @@ final class SimulatedNode
         }
     }
 
+    /** Like the daemon, it collects replies, and passes them on after the inputs that wait. */
     void receive(int from, Message message) {
-        step(new Input.Received(from, message));
+        Input.Received received = new Input.Received(from, message);
+        if (!Input.Replied.takes(message)) {
+            step(received);
+        } else if (isUp()) {
+            replies.add(received);
+            repliedNanos = simulation.now();
+            if (replies.size() == 1) {
+                loop.later(random.nextLong(BATCH_NANOS_MAX), () -> loop.execute(this::takeReplies));
+            }
+        }
+    }
+
+    private void takeReplies() {
+        Input batch = new Input.Replied(List.copyOf(replies));
+        replies.clear();
+        take(batch, repliedNanos);
     }
 
     void submit(long token, Mutation mutation, long deadlineNanos) {
@@ -392,7 +455,9 @@ final class SimulatedNode
 
     private void appendNow(Entry entry) {
         disk.append(entry);
-        simulation.oracle().persisted(entry, replica.log().termAt(entry.index() - 1));
+        if (entry.term() != repeatedTerm || replica.termState().leader() != id) {
+            simulation.oracle().persisted(entry, replica.log().termAt(entry.index() - 1));
+        }
         if (isDurableAtOnce()) {
             syncLater(() -> {});
         }
@@ -463,8 +528,9 @@ final class SimulatedNode
         }
         tree.apply(entry, effective);
         simulation.oracle().applied(id, entry, effective, checksum());
-        if (requestId != 0 && !effective && wasCloned) {
-            simulation.clients().refused(tokens.get(requestId)); // the clone has overtaken it
+        if (requestId != 0 && !effective && (wasCloned || repeatedTerm != 0)) {
+            // The clone has overtaken it, or a snapshot has hidden the first use of its number.
+            simulation.clients().refused(tokens.get(requestId));
         } else if (requestId != 0) {
             long token = tokens.get(requestId);
             simulation.oracle().acknowledged(entry, token);
@@ -518,6 +584,12 @@ final class SimulatedNode
     @Override
     public void recordTrust() {
         perform(Io.BLOCKING_SYNC, disk::recordTrust);
+    }
+
+    @Override
+    public void recordRollback() {
+        Violation.unless(repeatedTerm != 0, "node %d sees a rollback that did not happen", id);
+        perform(Io.BLOCKING_SYNC, () -> disk.forget(true));
     }
 
     /** Whether it has had to take a snapshot for somebody since it started. */
