@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.model.Member;
@@ -31,6 +33,20 @@ class ScenarioTest {
         for (long seed = 1; seed <= 10; seed++) {
             scenario.accept(seed);
         }
+    }
+
+    @Test
+    void shouldReachEveryVoterByRepeatedTransfers() {
+        Simulation run = Simulation.settled(1, Plan.calm(5));
+        Set<Integer> leaders = new HashSet<>();
+
+        for (int i = 0; i < 5; i++) {
+            run.runFor(SECONDS);
+            leaders.add(run.leader().id());
+            run.leader().step(new Input.TransferLeadership());
+        }
+
+        assertEquals(Set.of(1, 2, 3, 4, 5), leaders);
     }
 
     @Test

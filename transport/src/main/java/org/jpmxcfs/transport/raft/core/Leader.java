@@ -674,7 +674,8 @@ final class Leader {
 
     /**
      * Begins a transfer to the voter with the most complete journal, if one could take over; to a
-     * witness only if no other can.
+     * witness only if no other can. Among equals it takes the next id after its own, so that
+     * repeated transfers reach every voter.
      */
     void beginTransfer(long nowNanos) {
         if (!active || isTransferring()) {
@@ -685,7 +686,8 @@ final class Leader {
             int id = peer.getKey();
             boolean isAble = log.membership().isVoter(id) && hasCaughtUp(id, nowNanos);
             long match = log.membership().isWitness(id) ? 0 : peer.getValue().matchIndex;
-            if (isAble && match > furthest) {
+            boolean isNextInTurn = successor < termState.self() && termState.self() < id;
+            if (isAble && (match > furthest || (match == furthest && isNextInTurn))) {
                 furthest = match;
                 successor = id;
             }
