@@ -99,6 +99,12 @@ class FiveNodesIT {
                 cluster.others(leader).stream().filter(m -> m.number() > 1).findAny().get();
         List<Member> killed = List.of(leader, another);
         List<Member> left = cluster.members().stream().filter(m -> !killed.contains(m)).toList();
+        try (QbClient here = connect(left.get(0))) {
+            done(here.ask(Messages.setStatus("rrd/of-a-test/x", "1:2\0".getBytes(ISO_8859_1))));
+        }
+        Until.holds(
+                "the sample has arrived",
+                () -> Files.readString(another.path(".rrd")).contains("of-a-test/x"));
         share("smart", left.get(0), another);
         share("smart", another, left.get(0));
 
@@ -136,6 +142,7 @@ class FiveNodesIT {
         Until.holds("all are online", () -> online(left.get(0)) == 5);
         awaitReceived("smart", left.get(0), another);
         awaitForgotten("smart", another, left.get(0));
+        assertEquals("", Files.readString(another.path(".rrd")));
     }
 
     /** Returns when another node has the status entry that one is given. */
