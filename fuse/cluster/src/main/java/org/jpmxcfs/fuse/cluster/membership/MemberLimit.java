@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.cluster.membership;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
@@ -46,10 +48,49 @@ public final class MemberLimit {
         boolean passesOlderLimit = kind != Kind.STANDBY && voterCount(conf) == OLDER_VOTERS_MAX;
         Optional<String> older = passesOlderLimit ? olderMembers.get() : Optional.empty();
         if (older.isPresent()) {
-            throw new UserException(
-                    "%s may run a jpmxcfs version that supports only %d voting members; upgrade and start jpmxcfs there first"
-                            .formatted(older.get(), OLDER_VOTERS_MAX));
+            throw new UserException(upgradeAdvice(older.get()));
         }
+    }
+
+    /**
+     * The members in effect. They decide whether a file that was edited by hand may add members.
+     *
+     * @param supportsMore whether the member with an id has reported support for a large cluster
+     */
+    public record PresentMembers(List<Member> members, IntPredicate supportsMore) {
+        /** Why the new members of a file have to wait, with the remedy. */
+        public Optional<String> objectionTo(CorosyncConf conf) {
+            long count = members.stream().filter(member -> member.kind() != Kind.STANDBY).count();
+            if (voterCount(conf) <= OLDER_VOTERS_MAX || count > OLDER_VOTERS_MAX) {
+                return Optional.empty();
+            }
+            // A node that is only listed never reports, and never gets its vote.
+            return members.stream()
+                    .filter(member -> member.voter() || member.kind() == Kind.STANDBY)
+                    .filter(member -> !supportsMore.test(member.id()))
+                    .map(Member::name)
+                    .reduce((one, next) -> one + ", " + next)
+                    .map(
+                            older ->
+                                    "the new members of corosync.conf are not added: "
+                                            + upgradeAdvice(older));
+        }
+
+        /** The members of a file, without those that have to wait. */
+        public List<Member> admitted(CorosyncConf conf) {
+            return objectionTo(conf).isEmpty()
+                    ? conf.members()
+                    : conf.members().stream().filter(this::contains).toList();
+        }
+
+        private boolean contains(Member listed) {
+            return members.stream().anyMatch(member -> member.id() == listed.id());
+        }
+    }
+
+    private static String upgradeAdvice(String olderMembers) {
+        return "%s may run a jpmxcfs version that supports only %d voting members; upgrade and start jpmxcfs there first"
+                .formatted(olderMembers, OLDER_VOTERS_MAX);
     }
 
     /** Refuses a node that has an older version if it could not read the file with itself in it. */

@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.membership.MemberAddresses;
 import org.jpmxcfs.fuse.cluster.membership.MemberEnrolment;
+import org.jpmxcfs.fuse.cluster.membership.MemberLimit;
 import org.jpmxcfs.fuse.cluster.membership.NewAddresses;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
@@ -127,6 +128,7 @@ public final class ClusterMember extends ClusterOrdering {
                         hostConfig.map(HostConfig::new),
                         new HostConfig(stored.directory().resolve("corosync.conf")),
                         this::named,
+                        this::presentMembers,
                         this::follow);
         MemberState state = new MemberState(materializer, data, this::applied, this::replaced);
         this.addresses = new MemberAddresses(stored, data, () -> links, watch);
@@ -193,6 +195,16 @@ public final class ClusterMember extends ClusterOrdering {
         config.current().ifPresent(addresses::follow);
         sequencer.setWantedMembers(members);
         watch.executeLater(this::warnOfRemoval, REMOVAL_MILLIS);
+    }
+
+    private MemberLimit.PresentMembers presentMembers() {
+        return new MemberLimit.PresentMembers(
+                sequencer.status().members(), this::supportsLargeClusters);
+    }
+
+    private boolean supportsLargeClusters(int member) {
+        return member == identity.link().nodeId()
+                || exchange.reports().of(member).map(MemberReport::membersMax).isPresent();
     }
 
     private void warnOfRemoval() {

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
+import org.jpmxcfs.fuse.cluster.membership.MemberLimit;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
@@ -33,6 +35,8 @@ class MemberConfigTest {
     private MemberConfig follower;
     private Path hostFile;
     private List<Member> configured = List.of();
+    private List<Member> present = List.of(ONE, TWO);
+    private Set<Integer> upgraded = Set.of(1);
     private CorosyncConf right;
     private final Map<Integer, String> names = new HashMap<>(Map.of(1, "n1", 2, "n2"));
 
@@ -52,7 +56,8 @@ class MemberConfigTest {
                 Runnable::run,
                 Optional.of(new HostConfig(hostFile)),
                 new HostConfig(dir.resolve("followed.conf")),
-                member -> member.withName(names.get(member.id())),
+                member -> member.withName(names.getOrDefault(member.id(), member.name())),
+                () -> new MemberLimit.PresentMembers(present, upgraded::contains),
                 members -> configured = members);
     }
 
@@ -94,14 +99,9 @@ class MemberConfigTest {
     void shouldNotTakeAFileWithMoreMembersThanRaftHolds() throws Exception {
         // given
         follower.follow();
-        CorosyncConf large = right;
-        for (int id = 3; id <= 65; id++) {
-            large = large.withNode(new Member(id, "n" + id, "10.0.0." + id, 5410, true));
-        }
 
         // when
-        files.replace(CorosyncConf.PATH, large.toBytes());
-        follower.follow();
+        followFileWith(65);
 
         // then
         assertEquals(
@@ -166,6 +166,43 @@ class MemberConfigTest {
         // then
         assertEquals(List.of(ONE, TWO), restarted.members());
         assertTrue(restarted.trouble().startsWith("corosync.conf is not in the tree"));
+    }
+
+    @Test
+    void shouldPassThirtyTwoVotersOnlyWhenAllMembersSupportThat() throws Exception {
+        followFileWith(32);
+        assertEquals(32, configured.size());
+        present = List.of(ONE, TWO, configured.get(2).withVote(false));
+
+        followFileWith(33);
+        assertEquals(3, configured.size());
+        assertEquals(
+                "the new members of corosync.conf are not added: n2 may run a jpmxcfs version that supports only 32 voting members; upgrade and start jpmxcfs there first",
+                follower.trouble());
+
+        upgraded = Set.of(1, 2);
+        assertTrue(follower.isReportDue());
+        assertEquals(33, follower.members().size());
+        assertEquals("", follower.trouble());
+    }
+
+    @Test
+    void shouldGrowALargeClusterWithoutTheReportsOfAllMembers() throws Exception {
+        followFileWith(33);
+        present = follower.current().orElseThrow().members();
+
+        followFileWith(34);
+
+        assertEquals(34, configured.size());
+    }
+
+    private void followFileWith(int voterCount) throws Exception {
+        CorosyncConf large = right;
+        for (int id = 3; id <= voterCount; id++) {
+            large = large.withNode(new Member(id, "n" + id, "10.0.0." + id, 5410, true));
+        }
+        files.replace(CorosyncConf.PATH, large.toBytes());
+        follower.follow();
     }
 
     private void writeWithVersion(int version, String nameOfTwo) throws Exception {
