@@ -11,7 +11,7 @@ import org.jpmxcfs.transport.seeds.Violation;
  * Treats some changes as moves of a guest to another node, and checks their answers.
  *
  * <ul>
- *   <li>Since the move was applied, its target has at some time had it, or had no quorum. Only a
+ *   <li>Since the move was committed, its target has at some time had it, or had no quorum. Only a
  *       message of a leader that was a long time on its way can keep the quorum beyond the wait.
  *   <li>The answer comes within the documented time, unless the caller's node hangs.
  * </ul>
@@ -45,6 +45,8 @@ final class Moves {
     private final Simulation simulation;
     private final RandomGenerator random;
     private final Map<Long, Move> waiting = new HashMap<>(); // by wait id
+    // The newest entry that was committed when a node last had no quorum.
+    private final Map<SimulatedNode, Long> committedWithoutQuorum = new HashMap<>();
     private long lastWaitId;
 
     Moves(Simulation simulation, RandomGenerator random) {
@@ -78,13 +80,19 @@ final class Moves {
 
     private long await(SimulatedNode origin, SimulatedNode target, long index) {
         long waitId = ++lastWaitId;
-        waiting.put(waitId, new Move(target, origin.claims(), index, simulation.now()));
+        Move move = new Move(target, origin.claims(), index, simulation.now());
+        // The origin may lag, and the target's reply for a later entry also covers this one.
+        move.isSafe = index <= committedWithoutQuorum.getOrDefault(target, 0L);
+        waiting.put(waitId, move);
         origin.step(new Input.AwaitApplied(waitId, target.id()));
         return waitId;
     }
 
     /** A node is about to take a step, in which it may answer a query or regain its quorum. */
     void beforeStep(SimulatedNode node) {
+        if (!node.claims().isQuorate()) {
+            committedWithoutQuorum.put(node, simulation.oracle().committedIndex());
+        }
         for (Move move : waiting.values()) {
             if (move.target == node) {
                 move.look();

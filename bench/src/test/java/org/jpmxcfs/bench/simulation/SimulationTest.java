@@ -66,7 +66,8 @@ class SimulationTest {
      * 2000006844: a standby whose snapshot held entries that all voters had lost with their power.
      * 2726907685228594856: a simulated crash that a slow disk had delayed beyond the end of faults.
      * 155: a snapshot that was taken for a member long before its return. 5081: a commit index that
-     * only a rejected message had, and that the next leader did not know yet.
+     * only a rejected message had, and that the next leader did not know yet. 404: a move whose
+     * target had no quorum after the commit, but before its origin applied it.
      */
     @ParameterizedTest
     @ValueSource(
@@ -80,7 +81,8 @@ class SimulationTest {
                 2000006844,
                 2726907685228594856L,
                 155,
-                5081
+                5081,
+                404
             })
     void shouldKeepWhatOnceWasBroken(long seed) {
         Simulation run = Simulation.run(seed);
