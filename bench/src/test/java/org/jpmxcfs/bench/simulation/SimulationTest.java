@@ -67,7 +67,8 @@ class SimulationTest {
      * 2726907685228594856: a simulated crash that a slow disk had delayed beyond the end of faults.
      * 155: a snapshot that was taken for a member long before its return. 5081: a commit index that
      * only a rejected message had, and that the next leader did not know yet. 404: a move whose
-     * target had no quorum after the commit, but before its origin applied it.
+     * target had no quorum after the commit, but before its origin applied it. 2828: a leader on an
+     * earlier disk, which learns from a peer that its term had more entries.
      */
     @ParameterizedTest
     @ValueSource(
@@ -82,7 +83,8 @@ class SimulationTest {
                 2726907685228594856L,
                 155,
                 5081,
-                404
+                404,
+                2828
             })
     void shouldKeepWhatOnceWasBroken(long seed) {
         Simulation run = Simulation.run(seed);
