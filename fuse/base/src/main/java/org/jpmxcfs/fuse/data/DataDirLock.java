@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -27,13 +26,15 @@ import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FailureText;
-import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 
 /**
- * Keeps a data directory to one process. It locks the file that pmxcfs locks, and the directory
- * itself, since that file may be deleted. The kernel releases both when the process dies. Another
- * file notes the process and its mount point.
+ * Keeps a data directory to one process. It locks the file that pmxcfs locks, and {@link
+ * DataDirectory#ownLockFile}. Other users can open neither. The kernel releases both locks when the
+ * process dies. Another file notes the process and its mount point.
+ *
+ * <p>It also locks the directory if that is free: earlier versions and other users look there. Any
+ * user can hold that lock, so it never refuses a start by itself.
  */
 public final class DataDirLock implements AutoCloseable {
     private static final Path LOCKS = Path.of("/proc/locks");
@@ -63,7 +64,7 @@ public final class DataDirLock implements AutoCloseable {
         DataDirLock taken = new DataDirLock(data);
         try {
             if (isNoteLocked(data)) {
-                throw inUse(data);
+                throw inUse(data, data.holder());
             }
             taken.lock();
             NodeRecord.settle(data);
@@ -79,26 +80,58 @@ public final class DataDirLock implements AutoCloseable {
         Files.createDirectories(
                 data.path(),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
-        Path path = data.lockFile();
-        try {
-            Files.createFile(path, FileTree.OWNER_FILE);
-        } catch (FileAlreadyExistsException e) {
-            // It remains after its holder has ended.
+        if (!isHeld(data.path())) {
+            OptionalInt directory = Libc.lockOrFail(data.path().toString());
+            if (directory.isEmpty() && isDeletedLockFileOpen(data)) {
+                throw inUse(data, data.path());
+            }
+            replace(data.path(), directory);
         }
-        path.getFileSystem().provider().checkAccess(path, AccessMode.WRITE); // says why it fails
-        lock(data.path());
-        lock(path);
+        // A process that will be refused must neither leave a file beside a running pmxcfs, nor
+        // take the lock that a running daemon is about to restore.
+        if (Files.exists(data.ownLockFile())) {
+            lock(data.ownLockFile());
+        }
+        lock(data.lockFile());
+        try {
+            lock(data.ownLockFile());
+        } catch (IOException e) {
+            SystemError.requireDiskFull(e); // one lock is enough to serve
+            replace(data.ownLockFile(), OptionalInt.empty());
+        }
     }
 
-    private void lock(Path path) throws IOException {
-        Held before = held.get(path);
-        if (before == null || !before.file.isInPlace()) {
-            int descriptor = Libc.lockOrFail(path.toString()).orElseThrow(() -> inUse(data));
-            held.put(path, new Held(FileIdentity.of(path), descriptor));
-            if (before != null) {
-                Libc.close(before.descriptor);
+    private void lock(Path file) throws IOException {
+        if (!isHeld(file)) {
+            OptionalInt descriptor = Libc.lockPrivate(file);
+            if (descriptor.isEmpty()) {
+                throw inUse(data, file);
             }
+            replace(file, descriptor);
         }
+    }
+
+    private boolean isHeld(Path path) {
+        return held.containsKey(path) && held.get(path).file.isInPlace();
+    }
+
+    private void replace(Path path, OptionalInt descriptor) {
+        Held before =
+                descriptor.isPresent()
+                        ? held.put(path, new Held(FileIdentity.of(path), descriptor.getAsInt()))
+                        : held.remove(path);
+        if (before != null) {
+            Libc.close(before.descriptor);
+        }
+    }
+
+    /** Whether another daemon runs that has not yet restored its deleted lock file. */
+    private static boolean isDeletedLockFileOpen(DataDirectory data) throws IOException {
+        Path deleted = data.path().toRealPath().resolve(DataDirectory.LOCK_FILE + " (deleted)");
+        return ProcessHandle.allProcesses()
+                .filter(process -> !process.equals(ProcessHandle.current()))
+                .filter(process -> mayBeDaemon(Long.toString(process.pid()), data))
+                .anyMatch(process -> openFiles(process.pid()).contains(deleted));
     }
 
     /** Whether an earlier version runs. Some lock only the note, with fcntl(2). */
@@ -121,7 +154,7 @@ public final class DataDirLock implements AutoCloseable {
                                 ? "free some space on that disk, or raise its quota"
                                 : "check the path and its permissions";
         return new UserException(
-                "%s: data directory cannot be used (%s); %s".formatted(data, reason(e), remedy));
+                "%s: data directory cannot be used (%s); %s".formatted(data, reason(e), remedy), e);
     }
 
     private static String reason(IOException e) {
@@ -133,7 +166,7 @@ public final class DataDirLock implements AutoCloseable {
         return e instanceof NoSuchFileException ? "it cannot be created there" : FailureText.of(e);
     }
 
-    /** Whether both files still exist, so that other processes see the lock. */
+    /** Whether all files still exist, so that other processes see the lock. */
     public boolean isInPlace() {
         return held.values().stream().allMatch(one -> one.file.isInPlace())
                 && (isNotePending || Files.exists(data.holder()));
@@ -151,18 +184,33 @@ public final class DataDirLock implements AutoCloseable {
 
     /** Whether a daemon of this program or of pmxcfs has the directory. For other processes. */
     public static boolean isTaken(DataDirectory data) {
-        return isLocked(data.path()) || isLocked(data.lockFile()) || isNoteLocked(data);
+        return isTakenByJpmxcfs(data) || isLocked(data.lockFile()) || isNoteLocked(data);
     }
 
     /** Whether pmxcfs has the directory. It locks only the file, as earlier versions of ours do. */
     public static boolean isTakenByPmxcfs(DataDirectory data) {
-        return !isNotedProcessAlive(data) && isLocked(data.lockFile()) && !isLocked(data.path());
+        return !isNotedProcessAlive(data) && isLocked(data.lockFile()) && !isTakenByJpmxcfs(data);
+    }
+
+    /** A user who may not open the lock files has only the directory to go by. */
+    private static boolean isTakenByJpmxcfs(DataDirectory data) {
+        boolean mayOpen = DaemonUser.CURRENT.isRoot() || Files.isWritable(data.path());
+        return isLocked(mayOpen ? data.ownLockFile() : data.path());
     }
 
     private static boolean isNotedProcessAlive(DataDirectory data) {
-        return note(data).stream()
-                .limit(1)
-                .anyMatch(pid -> target(Path.of("/proc", pid, "exe")).toString().contains("java"));
+        return note(data).stream().limit(1).anyMatch(pid -> mayBeDaemon(pid, data));
+    }
+
+    /**
+     * Whether this user or the directory's owner runs Java as this process. Unlike the name of a
+     * process, no other user can fake that.
+     */
+    private static boolean mayBeDaemon(String pid, DataDirectory data) {
+        Path process = Path.of("/proc", pid);
+        return (DaemonUser.CURRENT.owns(process)
+                        || DaemonUser.ownerOf(process).equals(DaemonUser.ownerOf(data.path())))
+                && target(process.resolve("exe")).toString().contains("java");
     }
 
     private static boolean isLocked(Path path) {
@@ -284,10 +332,11 @@ public final class DataDirLock implements AutoCloseable {
         held.values().forEach(one -> Libc.close(one.descriptor));
     }
 
-    private static UserException inUse(DataDirectory data) {
+    private static UserException inUse(DataDirectory data, Path locked) {
         List<String> note = note(data);
-        Optional<String> holder = holder(data.lockFile(), "FLOCK");
-        if (note.isEmpty() || !note.get(0).matches("[0-9]{1,9}") || isOfPmxcfs(data, holder)) {
+        Optional<String> holder = holder(locked, locked.equals(data.holder()) ? "POSIX" : "FLOCK");
+        boolean isNoted = !note.isEmpty() && note.get(0).matches("[0-9]{1,9}");
+        if (locked.equals(data.lockFile()) && (!isNoted || isOfPmxcfs(data, holder))) {
             return new InUseException(
                     "%s: a running pmxcfs%s uses this data directory; record its changes with %s, replace it with 'jpmxcfs service install', stop it with %s, or choose another --data-dir"
                             .formatted(
@@ -295,6 +344,15 @@ public final class DataDirLock implements AutoCloseable {
                                     holder.map(pid -> " (process " + pid + ")").orElse(""),
                                     DaemonCommands.ofObserver().start(),
                                     DaemonCommands.ofPmxcfs().stop()));
+        }
+        // The note outlasts its daemon.
+        if (!isNoted || !holder.map(note.get(0)::equals).orElse(isNotedProcessAlive(data))) {
+            return new InUseException(
+                    "%s: data directory is in use by %s, which has locked %s; stop that process, or choose another --data-dir"
+                            .formatted(
+                                    data,
+                                    holder.map(pid -> "process " + pid).orElse("another process"),
+                                    locked));
         }
         String remedy = "; wait for that daemon to exit";
         if (note.size() > 1) {

@@ -257,6 +257,14 @@ public record DataDirectory(Path path) {
         return path.resolve(LOCK_FILE);
     }
 
+    /**
+     * Held likewise, but not by pmxcfs. Its name lacks the word "lock", because administrators
+     * delete lock files that seem stale.
+     */
+    Path ownLockFile() {
+        return path.resolve(".in-use");
+    }
+
     /** Says which process that is. */
     Path holder() {
         return path.resolve(".lockfile");

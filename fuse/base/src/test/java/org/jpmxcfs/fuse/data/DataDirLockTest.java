@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,63 @@ class DataDirLockTest {
         assertTrue(isLocked());
         held.close();
         assertFalse(isLocked());
+    }
+
+    /** Any user can lock the directory. */
+    @Test
+    void shouldIgnoreALockOnTheDirectory() throws Exception {
+        // given
+        DataDirectory data = new DataDirectory(dir);
+        int other = Libc.lock(dir.toString()).orElseThrow();
+        assertFalse(DataDirLock.isTaken(data));
+
+        // when
+        try (DataDirLock held = take()) {
+            // then
+            assertTrue(held.isInPlace());
+            Files.delete(data.holder());
+            assertFalse(DataDirLock.isTakenByPmxcfs(data));
+            Files.delete(data.lockFile());
+            assertThrows(UserException.class, this::take);
+        }
+        int pmxcfs = Libc.lockPrivate(data.lockFile()).orElseThrow();
+        assertTrue(DataDirLock.isTakenByPmxcfs(data));
+        Libc.close(pmxcfs);
+        Libc.close(other);
+    }
+
+    @Test
+    void shouldKeepAnotherDaemonOutAfterAllFilesWereDeleted(@TempDir Path bin) throws Exception {
+        // given a process that looks like a daemon
+        Path java = bin.resolve("java");
+        assertEquals(0, new ProcessBuilder("cp", "/bin/sh", java.toString()).start().waitFor());
+        String script = "exec 3<. 4>.pmxcfs.lockfile; flock 3; rm .pmxcfs.lockfile; echo; read _";
+        Process other =
+                new ProcessBuilder(java.toString(), "-c", script).directory(dir.toFile()).start();
+        try {
+            assertEquals("", other.inputReader().readLine());
+
+            // when, then
+            assertThrows(DataDirLock.InUseException.class, this::take);
+        } finally {
+            other.destroyForcibly().waitFor();
+        }
+        take().close();
+    }
+
+    @Test
+    void shouldNotBlameADaemonThatHasEnded() throws Exception {
+        // given
+        DataDirectory data = new DataDirectory(dir);
+        Files.writeString(data.holder(), "999999999\n/etc/pve\n");
+        int other = Libc.lockPrivate(data.ownLockFile()).orElseThrow();
+
+        // when
+        String text = assertThrows(UserException.class, this::take).getMessage();
+        Libc.close(other);
+
+        // then
+        assertTrue(text.contains("which has locked " + data.ownLockFile()), text);
     }
 
     private boolean isLocked() throws IOException {

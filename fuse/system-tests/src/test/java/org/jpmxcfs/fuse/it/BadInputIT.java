@@ -243,7 +243,7 @@ class BadInputIT {
 
     private Map<String, String> snapshot() throws IOException {
         Map<String, String> found = Snapshot.of(daemon.data().getParent());
-        found.keySet().removeIf(path -> path.endsWith(LOCK_FILE));
+        found.keySet().removeIf(path -> path.endsWith(LOCK_FILE) || path.endsWith(".in-use"));
         return found;
     }
 

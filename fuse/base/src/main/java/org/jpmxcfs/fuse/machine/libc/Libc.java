@@ -3,6 +3,8 @@ package org.jpmxcfs.fuse.machine.libc;
 import com.kenai.jffi.Library;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessMode;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 import jnr.ffi.Runtime;
 import jnr.ffi.types.ssize_t;
+import org.jpmxcfs.log.util.FileTree;
 
 /** Functions of the C library. Any thread may call them. */
 public final class Libc {
@@ -378,6 +381,20 @@ public final class Libc {
             throw new IOException(file + " cannot be locked: " + Errno.valueOf(error));
         }
         return OptionalInt.empty();
+    }
+
+    /**
+     * As {@link #lockOrFail}, for a lock file that is created if it is missing. Only its owner can
+     * open it, because any user who can open a file or directory can also hold its lock.
+     */
+    public static OptionalInt lockPrivate(Path file) throws IOException {
+        try {
+            Files.createFile(file, FileTree.OWNER_FILE);
+        } catch (FileAlreadyExistsException e) {
+            // It remains after its holder has ended.
+        }
+        file.getFileSystem().provider().checkAccess(file, AccessMode.WRITE); // says why it fails
+        return lockOrFail(file.toString());
     }
 
     /** Lets no program inherit a descriptor that this process has inherited. */
