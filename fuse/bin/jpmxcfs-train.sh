@@ -9,7 +9,9 @@
 make_class_archive() {
     local lock
     choose_class_archive
-    exec {lock}>"$archives/classes.lock"
+    # Whoever can open the file can lock it.
+    (umask 077 && : >>"$archives/classes-training.lock")
+    exec {lock}>>"$archives/classes-training.lock"
     if flock -w 60 "$lock" && ! has_class_archive; then
         make_missing_archive
     fi

@@ -244,7 +244,10 @@ build() {
     if ! mkdir -p "$root/target" "$app" 2>/dev/null || [[ ! -w $app || ! -w $root/target ]]; then
         die "the sources are newer than the build and $root cannot be written: run this once as its owner or root"
     fi
-    exec {lock}<"$root/pom.xml"
+    # Whoever can open the file can lock it.
+    (umask go-r && : >>"$root/target/build.lock")
+    give_to_owner
+    exec {lock}>>"$root/target/build.lock"
     flock -w 900 "$lock" || die "another build is still running after 15 minutes: wait for it or end it"
     if build_is_old; then
         : >"$log"

@@ -6,7 +6,7 @@ package Jpmxcfs::Daemon;
 use strict;
 use warnings;
 
-use Fcntl qw(:flock);
+use Fcntl qw(:flock O_CREAT O_WRONLY);
 use IO::Handle;
 use IO::Select;
 use JSON::PP ();
@@ -51,9 +51,10 @@ sub unavailable {
     return fail($UNAVAILABLE, "jpmxcfs on $node $reason; see 'jpmxcfs health' there");
 }
 
-# The lock lasts as long as the handle.
+# The lock lasts as long as the handle. Whoever can open the file can lock it.
 sub take_turn {
-    open(my $lock, '>>', "$DIRECTORY/proxmox-ui.lock") or unavailable("has no lock file: $!");
+    sysopen(my $lock, "$DIRECTORY/history-tab.lock", O_WRONLY | O_CREAT, oct 600)
+        or unavailable("has no lock file: $!");
     my $deadline = now() + $LOCK_SECONDS_MAX;
     until (flock($lock, LOCK_EX | LOCK_NB)) {
         fail($BUSY, 'the history is busy with another request; try again') if now() > $deadline;

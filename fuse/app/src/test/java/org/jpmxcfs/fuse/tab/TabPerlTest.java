@@ -362,7 +362,8 @@ class TabPerlTest {
     void shouldRefuseARequestWhileAnotherIsOpen() throws IOException {
         try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             silent.bind(UnixDomainSocketAddress.of(socket()));
-            List<String> locked = new ArrayList<>(List.of("flock", directory + "/proxmox-ui.lock"));
+            List<String> locked =
+                    new ArrayList<>(List.of("flock", directory + "/history-tab.lock"));
             locked.addAll(command("pvedaemon", "call", "changes"));
 
             String answer = CommandRun.of(CommandRun.LIMIT, locked).out();

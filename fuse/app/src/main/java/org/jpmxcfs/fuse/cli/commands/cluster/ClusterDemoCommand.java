@@ -94,7 +94,7 @@ final class ClusterDemoCommand extends PrintingCommand {
             create(demo);
         }
         int lock =
-                Libc.lockOrFail(demo.runDir().toString())
+                Libc.lockPrivate(demo.runDir().resolve("command.lock"))
                         .orElseThrow(
                                 () ->
                                         new UserException(

@@ -29,7 +29,7 @@ import org.jpmxcfs.log.util.UserException;
  * have stopped the node to let it join a cluster first.
  */
 public final class NodeSwitch implements AutoCloseable {
-    private static final Path LOCK = Path.of("/run/jpmxcfs/handover.lock");
+    private static final Path LOCK = Path.of("/run/jpmxcfs/switch.lock");
     private static final String JPMXCFS = "jpmxcfs";
     private static final String PMXCFS = "pmxcfs";
 
@@ -64,8 +64,7 @@ public final class NodeSwitch implements AutoCloseable {
             throw new UserException("only root may change the services; run it as root");
         }
         Files.createDirectories(LOCK.getParent());
-        Files.write(LOCK, new byte[0]);
-        return Libc.lock(LOCK.toString())
+        return Libc.lockPrivate(LOCK)
                 .orElseThrow(
                         () ->
                                 new UserException(
