@@ -131,17 +131,19 @@ public final class QbServer implements AutoCloseable {
         // If the name is taken, libqb closes its own socket twice, and the second close can hit a
         // file that another thread has just opened, such as the journal or the mount. So libqb gets
         // only a name that is free. Daemons that start at the same time wait for each other here.
+        // Any user can bind an abstract name, so the start goes on when that wait is over.
         String name = config.name() + STARTING_SUFFIX;
         int starting =
                 Polling.until(NAME_FREE_WITHIN, () -> bind(name), fd -> fd != -ADDRESS_IN_USE);
-        requireBound(starting);
         try {
             int probe = bind(config.name());
             requireBound(probe);
             libc.close(probe);
             makeService(loop);
         } finally {
-            libc.close(starting);
+            if (starting >= 0) {
+                libc.close(starting);
+            }
         }
     }
 

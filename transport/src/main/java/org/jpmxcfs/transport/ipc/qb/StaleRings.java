@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class StaleRings {
     private static final Logger LOG = LoggerFactory.getLogger(StaleRings.class);
     private static final Pattern DIRECTORY = Pattern.compile("qb-(\\d{1,10})-\\d+-\\d+-\\w+");
+    private static final Path DOT = Path.of(".");
 
     private StaleRings() {}
 
@@ -47,12 +49,18 @@ final class StaleRings {
 
     private static void removeDirectory(
             SecureDirectoryStream<Path> parent, Path name, String ring) {
-        try (SecureDirectoryStream<Path> directory =
-                parent.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
-            List<Path> files = new ArrayList<>();
-            directory.forEach(file -> files.add(file.getFileName()));
-            if (!files.stream().allMatch(file -> file.toString().matches(ring))) {
+        // Any user can create this name, and opening a FIFO would block. With the dot, only a
+        // directory opens, but also through a link.
+        try (SecureDirectoryStream<Path> directory = parent.newDirectoryStream(name.resolve(DOT))) {
+            if (!fileKey(directory, DOT).equals(fileKey(parent, name))) {
                 return;
+            }
+            List<Path> files = new ArrayList<>();
+            for (Path file : directory) {
+                if (!file.getFileName().toString().matches(ring)) {
+                    return;
+                }
+                files.add(file.getFileName());
             }
             for (Path file : files) {
                 directory.deleteFile(file);
@@ -61,5 +69,13 @@ final class StaleRings {
         } catch (IOException failed) {
             LOG.debug("IPC: cannot remove the rings {}: {}", name, failed.toString());
         }
+    }
+
+    private static Object fileKey(SecureDirectoryStream<Path> parent, Path name)
+            throws IOException {
+        return parent.getFileAttributeView(
+                        name, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                .readAttributes()
+                .fileKey();
     }
 }

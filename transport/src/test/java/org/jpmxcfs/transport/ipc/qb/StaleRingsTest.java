@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.ipc.qb;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class StaleRingsTest {
@@ -37,6 +39,22 @@ class StaleRingsTest {
     void shouldDoNothingWhenThereIsNoSharedMemory() {
         StaleRings.remove(memory.resolve("missing"), "pve2");
         assertFalse(Files.exists(memory.resolve("missing")));
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldNeitherOpenAFifoNorFollowALink() throws Exception {
+        // given
+        Path fifo = memory.resolve(GONE + "-1-1-fifo");
+        assertEquals(0, new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor());
+        Path used = rings("elsewhere", "pve2");
+        Files.createSymbolicLink(memory.resolve(GONE + "-1-1-link"), used);
+
+        // when
+        StaleRings.remove(memory, "pve2");
+
+        // then
+        assertTrue(Files.exists(used.resolve("qb-request-pve2-data")));
     }
 
     private Path rings(String directory, String service) throws IOException {
