@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -37,6 +38,32 @@ class SystemdIT {
             echo $((longest / 1000))
             """;
 
+    /**
+     * Takes or awaits each lock that it can get on the files in its arguments, and occupies names
+     * that a start uses. Prints the files, and then the id of the process that keeps the locks.
+     */
+    private static final String LOCKER =
+            """
+            use Fcntl qw(:DEFAULT :flock);
+            use Socket;
+            $| = 1;
+            for my $path (@ARGV) {
+                sysopen(my $file, $path, O_RDONLY | O_NONBLOCK) or next;
+                push @open, $file;
+                fcntl($file, F_SETLK, my $range = pack('s x30', F_RDLCK));
+                if (!flock($file, LOCK_EX | LOCK_NB) && !fork) {
+                    @open = ();
+                    exit !flock($file, LOCK_EX); # the parent shares this lock
+                }
+                print "$path\\n";
+            }
+            system('mkfifo', '/dev/shm/qb-999999999-1-1-fifo') == 0 or die;
+            socket(my $socket, AF_UNIX, SOCK_STREAM, 0) or die;
+            bind($socket, pack('S x a107', AF_UNIX, 'pve2.starting')) or die;
+            my $holder = fork or sleep;
+            print "$holder\\n";
+            """;
+
     private Path shared;
     @AutoClose private BootedSystem system;
 
@@ -45,6 +72,7 @@ class SystemdIT {
         Path root = Workplace.fresh(SystemdIT.class);
         shared = BootedSystem.sharePackage(root);
         Files.writeString(shared.resolve("reader"), READER);
+        Files.writeString(shared.resolve("locker"), LOCKER);
         NewerPackage.ofAnotherBuild(shared);
         system = BootedSystem.boot(shared, root.resolve("boot.log"));
     }
@@ -57,6 +85,7 @@ class SystemdIT {
         watchAndBackUp();
         serveAsAMember();
         upgradeUnderAReader();
+        restartUnderTheLocksOfAUser();
         failAnUpgradeThatCannotStart();
         refuseWithoutEnd();
         removeAndReinstall();
@@ -155,6 +184,27 @@ class SystemdIT {
         install("newer.deb");
         assertEquals(after, mainProcess());
         run("rm", "/usr/sbin/policy-rc.d").requireSuccess();
+    }
+
+    private void restartUnderTheLocksOfAUser() {
+        List<String> locked =
+                system.sh(
+                                """
+                files=$(find /etc/pve /etc/corosync /etc/default/jpmxcfs /run/jpmxcfs* /run/pve-cluster* \\
+                    /run/lock /dev/shm /tmp /var/lib/pve-cluster /var/*/jpmxcfs /usr/share/jpmxcfs)
+                setpriv --reuid=nobody --regid=www-data --clear-groups perl - $files </shared/locker >/run/locked 2>&1 &&
+                    cat /run/locked
+                """)
+                        .lines()
+                        .toList();
+        assertTrue(locked.contains("/var/lib/pve-cluster"), locked::toString);
+        assertEquals(List.of(), locked.stream().filter(file -> file.endsWith(".lock")).toList());
+
+        run("systemctl", "restart", UNIT).requireSuccess();
+
+        write("/etc/pve/probe", "agreed");
+        assertTrue(run("cat", "/proc/net/unix").out().contains("@pve2@"));
+        run("kill", locked.get(locked.size() - 1)).requireSuccess();
     }
 
     private void failAnUpgradeThatCannotStart() {
