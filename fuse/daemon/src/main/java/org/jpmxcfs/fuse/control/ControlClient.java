@@ -28,7 +28,12 @@ public final class ControlClient {
      * @throws SocketTimeoutException if it does not answer in time; see {@link DaemonWait}
      */
     public static <R extends Record> R ask(Path mountPoint, Request<R> request) throws IOException {
-        Path socket = DaemonSockets.of(mountPoint);
+        return ask(mountPoint, DaemonSockets.of(mountPoint), request);
+    }
+
+    /** As {@link #ask(Path, Request)}, for a daemon whose socket is known. */
+    public static <R extends Record> R ask(Path mountPoint, Path socket, Request<R> request)
+            throws IOException {
         byte[] line = WireFormat.encode(request); // slow at first: the daemon must not wait for it
         LocalConnection connection;
         try {

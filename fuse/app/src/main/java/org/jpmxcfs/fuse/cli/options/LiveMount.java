@@ -456,8 +456,16 @@ public record LiveMount(Path point, NodeStatus status) {
     /** Whether this user may send requests to the daemon, and it is no older one. */
     public boolean takesRequests() {
         return HostedRun.current().isPresent()
-                || (status.socket() != null
-                        && DaemonSockets.isServed(DaemonSockets.of(ownPoint())));
+                || (status.socket() != null && DaemonSockets.isServed(socket()));
+    }
+
+    /** The place of a user's socket depends on the daemon's environment, so its status decides. */
+    private Path socket() {
+        return Optional.ofNullable(status.socket())
+                .map(NodeStatus.Server::url)
+                .map(url -> Path.of(url.replaceFirst("^unix:", "")))
+                .filter(named -> !DaemonUser.CURRENT.isRoot() && DaemonUser.CURRENT.owns(named))
+                .orElseGet(() -> DaemonSockets.of(ownPoint()));
     }
 
     /** The point may be a link, a bind mount or a further mount of the daemon. */
@@ -480,7 +488,7 @@ public record LiveMount(Path point, NodeStatus status) {
             Optional<HostedRun> hosted = HostedRun.current();
             return hosted.isPresent()
                     ? hosted.get().ask(request)
-                    : ControlClient.ask(ownPoint(), request);
+                    : ControlClient.ask(ownPoint(), socket(), request);
         } catch (AccessDeniedException denied) {
             throw new UserException(
                     point + ": only root may ask this of the daemon; run it as root", denied);
