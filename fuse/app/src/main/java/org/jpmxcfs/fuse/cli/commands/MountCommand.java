@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DataOwner;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.StorageSettings;
 import org.jpmxcfs.fuse.machine.DaemonUser;
@@ -268,7 +269,7 @@ public final class MountCommand extends PrintingCommand {
     }
 
     private void serveNode(NodeConfig config, StopOnSignal stop) throws UserException {
-        Node node = Node.start(config, new StartProgress(this::notifyLauncher));
+        Node node = start(config);
         storeName(config);
         if (detached) {
             // In the foreground, the log has shown them already.
@@ -279,6 +280,19 @@ public final class MountCommand extends PrintingCommand {
             err.flush();
         }
         serve(node, config, stop, node::readOnlyReason);
+    }
+
+    private Node start(NodeConfig config) throws UserException {
+        DataOwner owner = new DataOwner(config.data());
+        // The machine's own node must start whoever owns its files, as pmxcfs does.
+        if (!config.place().equals(NodeConfig.Mount.POINT_OF_SYSTEM)) {
+            owner.requireNotLockedOut();
+        }
+        try {
+            return Node.start(config, new StartProgress(this::notifyLauncher));
+        } catch (UserException failure) {
+            throw owner.explain(failure);
+        }
     }
 
     /** In the foreground, the log shows the progress. */

@@ -41,6 +41,7 @@ class OrdinaryUserIT {
         assertRefused("run it as root", "jpmxcfs log --add=forged --mount=/etc/pve");
         assertRefused("run it as root", "jpmxcfs umount --lazy /etc/pve");
         assertEquals("private\n", type("jpmxcfs show user-file --at=now"));
+        type("mkdir session && XDG_RUNTIME_DIR=~/session jpmxcfs log --add=from-another-shell");
         type("jpmxcfs umount && ! grep alice/pve /proc/mounts");
 
         machines.logOut(MACHINE);
@@ -62,6 +63,27 @@ class OrdinaryUserIT {
         assertRefused("/dev/fuse: cannot be opened", "jpmxcfs cluster demo ~/demo");
 
         type("test ! -e .local/state/jpmxcfs/data && test ! -e demo");
+    }
+
+    @Test
+    void shouldNotLockAUserOutByAMountAsRoot() throws IOException {
+        String mount = "jpmxcfs mount /mnt/alice/pve --data-dir=/mnt/alice/data";
+        machines.logInAsUser(MACHINE);
+        type(mount + " && jpmxcfs umount ~/pve");
+
+        machines.logOut(MACHINE);
+        assertRefused("take it over with: chown -R root /mnt/alice/data/", mount);
+        assertEquals("", type("find /mnt/alice/data -user root"));
+        type("jpmxcfs mount --data-dir=/mnt/alice/data && echo root >/etc/pve/file");
+        type("jpmxcfs umount");
+
+        machines.logInAsUser(MACHINE);
+        assertRefused("sudo chown -R alice /mnt/alice/data/", mount);
+        machines.logOut(MACHINE);
+        type("chown -R alice /mnt/alice/data/");
+        machines.logInAsUser(MACHINE);
+        type(mount);
+        assertEquals("root\n", type("cat ~/pve/file"));
     }
 
     private void assertRefused(String reason, String command) throws IOException {
