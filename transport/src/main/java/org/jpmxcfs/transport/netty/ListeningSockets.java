@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,15 +40,18 @@ final class ListeningSockets {
     private final Map<InetAddress, Channel> sockets = new HashMap<>();
     private Set<String> wanted; // IP addresses and host names
     private boolean isClosed;
+    private volatile Optional<String> trouble = Optional.empty();
 
     /**
      * Opens the first socket. Waits for the loop thread; all other methods are for that thread.
      *
-     * @throws IOException if the address cannot be used; the message is one line
+     * @param isRequired false to leave further attempts to {@link #update}
+     * @throws IOException if a required address cannot be used; the message is one line
      */
     ListeningSockets(
             EventLoop loop,
             InetSocketAddress address,
+            boolean isRequired,
             HostNames names,
             Consumer<SocketChannel> accept)
             throws IOException {
@@ -66,16 +70,28 @@ final class ListeningSockets {
                                     }
                                 });
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
+        first = bound.isSuccess() ? (InetSocketAddress) bound.channel().localAddress() : address;
+        if (bound.isSuccess()) {
+            sockets.put(first.getAddress(), bound.channel());
+            LOG.info("listening for other nodes on {}", LinkText.address(first));
+        } else if (isRequired) {
             throw new IOException(
                     "cannot listen for other nodes on %s: %s; is another jpmxcfs running, or does the address belong to another machine?"
                             .formatted(LinkText.address(address), bound.cause().getMessage()),
                     bound.cause());
+        } else {
+            String text =
+                    "cannot listen for other nodes on %s: %s; this node only dials them until the port is free: see 'ss -tlpn'"
+                            .formatted(LinkText.address(address), bound.cause().getMessage());
+            trouble = Optional.of(text);
+            LOG.warn(text);
         }
-        first = (InetSocketAddress) bound.channel().localAddress();
-        sockets.put(first.getAddress(), bound.channel());
         wanted = Set.of(first.getAddress().getHostAddress());
-        LOG.info("listening for other nodes on {}", LinkText.address(first));
+    }
+
+    /** Why no socket has been opened yet, with the remedy; normally empty. Any thread. */
+    Optional<String> trouble() {
+        return trouble;
     }
 
     /** The address of the first socket. Any thread. */
@@ -85,8 +101,10 @@ final class ListeningSockets {
 
     /** Listens on these hosts and no others, unless it listens on all. Connections stay. */
     void listenOn(Set<String> hosts) {
-        wanted = hosts;
-        update();
+        if (!first.getAddress().isAnyLocalAddress()) {
+            wanted = hosts;
+            update();
+        }
     }
 
     /** This node has this address in a working connection. */
@@ -96,7 +114,7 @@ final class ListeningSockets {
 
     /** Opens and closes sockets, so that they match the present addresses of the wanted hosts. */
     void update() {
-        if (isClosed || first.getAddress().isAnyLocalAddress()) {
+        if (isClosed) {
             return;
         }
         retry.clear();
@@ -127,6 +145,7 @@ final class ListeningSockets {
                 done -> {
                     String text = LinkText.address(address);
                     if (done.isSuccess()) {
+                        trouble = Optional.empty();
                         LOG.info("listening for other nodes on {}", text);
                     } else if (sockets.remove(address.getAddress(), bound.channel())) {
                         // No warning: behind address translation this is the normal state.

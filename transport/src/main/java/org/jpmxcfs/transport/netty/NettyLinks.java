@@ -82,7 +82,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     final FrameCodec codec = new FrameCodec();
     // By key. A deleted one is empty, since members that are not connected must still learn of it.
     final Map<String, byte[]> values = new LinkedHashMap<>();
-    final HostNames names = new HostNames(this::onNewAddress);
+    final HostNames names = new HostNames(this::updateSockets);
     final RandomGenerator random = new SplittableRandom();
     final List<PeerConnection> unflushed = new ArrayList<>();
     final Map<Integer, LinkStatus> status = new ConcurrentHashMap<>(); // by node id
@@ -126,6 +126,36 @@ public final class NettyLinks implements Links, AutoCloseable {
             LinkListener listener,
             EnrolmentService enrolment)
             throws IOException {
+        this(loop, identity, listen, true, settings, listener, enrolment);
+    }
+
+    /**
+     * Like the constructor, but also starts while the port is taken, which any local user can
+     * cause. The links then only dial until the port is free; see {@link #listenTrouble}.
+     */
+    public static NettyLinks evenIfPortIsTaken(
+            LoopThread loop,
+            LinkIdentity identity,
+            InetSocketAddress listen,
+            LinkSettings settings,
+            LinkListener listener,
+            EnrolmentService enrolment)
+            throws IOException {
+        NettyLinks links =
+                new NettyLinks(loop, identity, listen, false, settings, listener, enrolment);
+        links.updateSockets();
+        return links;
+    }
+
+    private NettyLinks(
+            LoopThread loop,
+            LinkIdentity identity,
+            InetSocketAddress listen,
+            boolean isPortRequired,
+            LinkSettings settings,
+            LinkListener listener,
+            EnrolmentService enrolment)
+            throws IOException {
         this.loop = loop.eventLoop();
         this.settings = settings;
         this.identity = identity;
@@ -136,7 +166,7 @@ public final class NettyLinks implements Links, AutoCloseable {
         this.nextValues = new Alarm(this.loop, this::sendUnpublished);
         dateTrouble().ifPresent(LOG::warn);
         try {
-            sockets = new ListeningSockets(this.loop, listen, names, this::accept);
+            sockets = new ListeningSockets(this.loop, listen, isPortRequired, names, this::accept);
         } catch (IOException e) {
             endThreads();
             throw e;
@@ -169,8 +199,13 @@ public final class NettyLinks implements Links, AutoCloseable {
         names.keepIn(file);
     }
 
-    private void onNewAddress() {
+    private void updateSockets() {
         runOnLoop(() -> sockets.update());
+    }
+
+    /** Why this node does not listen yet, in one line with the remedy; normally empty. */
+    public Optional<String> listenTrouble() {
+        return sockets.trouble();
     }
 
     /** Why this node's own certificate does not fit its clock, in one line; empty if it does. */

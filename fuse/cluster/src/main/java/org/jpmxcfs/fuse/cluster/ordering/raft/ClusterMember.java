@@ -174,7 +174,7 @@ public final class ClusterMember extends ClusterOrdering {
         exchange.receiveInto(statusEntries);
         Events events = new Events();
         links =
-                new NettyLinks(
+                NettyLinks.evenIfPortIsTaken(
                         loop,
                         identity.link(),
                         stored.listenAt(),
@@ -433,6 +433,7 @@ public final class ClusterMember extends ClusterOrdering {
         return exclusionTrouble()
                 .or(() -> Optional.of(ofAddress).filter(text -> !text.isEmpty()))
                 .or(() -> secondProcesses.warning(this::isLinked))
+                .or(present::listenTrouble)
                 .or(present::dateTrouble)
                 .orElse("");
     }
