@@ -61,7 +61,7 @@ public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
                             .formatted(
                                     Printable.line(present.clusterName()), Printable.line(node)));
         }
-        if (present.members().size() == 1) {
+        if (present.nodes().stream().allMatch(other -> other.name().equals(node))) {
             throw new UserException(
                     node
                             + " is the only node of its cluster; to make it a standalone node, stop it and run 'jpmxcfs cluster leave --to-local'");

@@ -78,6 +78,16 @@ class RemovalTest {
         assertRefused("node1 is the only node of its cluster", () -> members.remove("node1"));
     }
 
+    @Test
+    void shouldKeepTheOnlyNodeBesideAWitness() throws IOException {
+        Member witness = new Member(1000, "pi", "10.0.0.9", 5410, true, Member.Kind.WITNESS);
+        members.change(conf -> conf.withNode(witness));
+
+        assertRefused("node1 is the only node of its cluster", () -> members.remove("node1"));
+        members.remove("pi");
+        assertEquals(1, members.read().members().size());
+    }
+
     private interface Attempt {
         void make() throws IOException;
     }
