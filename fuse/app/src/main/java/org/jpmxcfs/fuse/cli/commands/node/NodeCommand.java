@@ -220,6 +220,9 @@ public final class NodeCommand extends CommandGroup {
         LiveMount mount = LiveMount.served(mountPoint.path());
         NodeRemoval removal = removal(node, mount);
         boolean isNamed = !removal.lines().isEmpty();
+        if (isNamed && !options.isDryRun()) {
+            requireQuorum(mount);
+        }
         if (isNamed || options.json.isWanted()) {
             show(node, removal, accepted, options);
         }
@@ -229,7 +232,6 @@ public final class NodeCommand extends CommandGroup {
         if (!isNamed || options.isDryRun()) {
             return;
         }
-        requireQuorum(mount);
         Obstacle.requireAccepted(removal.obstacles(), accepted.risks);
         options.confirm("The machine of " + node + " must be permanently off, or separated.");
         // Meanwhile guests may have been moved away, and the node may have come back.
