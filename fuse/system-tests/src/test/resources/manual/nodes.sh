@@ -5,7 +5,19 @@ jpmxcfs mount
 add_guest 100 "$([[ $HOSTNAME == node1 ]] && echo web || echo mail)"
 install_service
 
-# Without systemd, 'node separate' cannot stop the service itself.
+# 'node separate' stops and starts the service through the program systemctl.
 before() {
-    [[ $1 != 'jpmxcfs node separate'* ]] || { systemctl stop jpmxcfs && rm /etc/systemd/system/pve-cluster.service; }
+    [[ $1 == 'jpmxcfs node separate'* ]] || return 0
+    mkdir -p /run/systemd/system
+    touch /etc/systemd/system/jpmxcfs.service
+    cat >/root/fuse/bin/systemctl <<'END'
+#!/bin/sh
+case "$*" in
+    'stop jpmxcfs.service') rmdir /run/systemd/system && jpmxcfs umount ;;
+    'start jpmxcfs.service') jpmxcfs mount >/run/mount.log 2>&1 ;;
+    'is-active jpmxcfs.service') mountpoint --quiet /etc/pve ;;
+    *) exit 1 ;;
+esac
+END
+    chmod +x /root/fuse/bin/systemctl
 }

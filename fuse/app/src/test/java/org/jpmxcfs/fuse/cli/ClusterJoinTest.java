@@ -451,7 +451,8 @@ class ClusterJoinTest {
         try (ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system())) {
             journal.saveCommitted(journal.lastIndex());
         }
-        new NodeSeparation(dir, data, Instant.now(), line -> {}).leave("node2", isPurged);
+        new NodeSeparation(dir, data, Instant.now(), line -> {})
+                .leave("node2", isPurged, warning -> {});
         return data;
     }
 

@@ -147,6 +147,11 @@ public record DataDirectory(Path path) {
         return path.resolve("cluster");
     }
 
+    /** The version of corosync.conf that a Raft member last applied. */
+    public Path appliedCorosyncConf() {
+        return cluster().resolve("corosync.conf");
+    }
+
     public Path mark() {
         return cluster().resolve("mark.json");
     }

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
+import org.jpmxcfs.fuse.cluster.membership.MemberRemoval;
+import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DaemonCommands;
@@ -440,6 +442,11 @@ public record LiveMount(Path point, NodeStatus status) {
                     "this member of the cluster has no mount: run the command on a node that has one");
         }
         return HostedRun.current().map(HostedRun::files).orElseGet(() -> new MountedFiles(point));
+    }
+
+    /** Removes members of its cluster through this mount. */
+    public MemberRemoval memberRemoval() throws UserException {
+        return new MemberRemoval(new MembershipFile(files()), () -> at(point).status().order());
     }
 
     private boolean isWithoutMount() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class WitnessTest {
-    private static final String QUORUM_LOSS = "node1 would be one of two nodes";
+    private static final String QUORUM_LOSS = "node1 would have no quorum";
 
     @TempDir private Path dir;
     private TestMembers members;
@@ -28,7 +28,7 @@ class WitnessTest {
 
     @Test
     void shouldLeaveLowIdsToProxmoxAndCountWhenANodeIsSeparated() throws Exception {
-        // given two nodes, of which neither can be separated
+        // given two nodes, of which neither can be separated while it is stopped
         members = new TestMembers(dir);
         Running one = members.found();
         Running two = members.join("node2", one);

@@ -15,6 +15,9 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * serialized by the lock that Proxmox's tools use, too.
  */
 public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
+    /** Prefix of a version that takes effect after the release of the lock. */
+    private static final String STAGED = CorosyncConf.PATH + ".without.";
+
     public MembershipFile(SharedFiles files) {
         this(files, LockSupport::parkNanos);
     }
@@ -37,11 +40,31 @@ public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
 
     /** Replaces the file by its next version, and returns that. */
     public CorosyncConf change(Change change) throws IOException {
+        return writeNext(CorosyncConf.PATH, change);
+    }
+
+    /**
+     * Makes a change that removes this node. A removed node could not release the lock, so the next
+     * version is staged under the lock, and renamed after the release. A change that comes between
+     * deletes the staged version, and this one starts again.
+     */
+    void changeAsLastWrite(String self, Change change) throws IOException {
+        do {
+            writeNext(STAGED + self, change);
+        } while (!files.move(STAGED + self, CorosyncConf.PATH));
+    }
+
+    private CorosyncConf writeNext(String path, Change change) throws IOException {
         return ClusterLock.ofFile(files, CorosyncConf.PATH, pauseNanos)
                 .hold(
                         locked -> {
+                            for (String name : locked.list("")) {
+                                if (name.startsWith(STAGED)) {
+                                    locked.delete(name);
+                                }
+                            }
                             CorosyncConf next = change.of(new MembershipFile(locked).read());
-                            locked.replace(CorosyncConf.PATH, next.toBytes());
+                            locked.replace(path, next.toBytes());
                             return next;
                         });
     }

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
+import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.membership.Invitations;
+import org.jpmxcfs.fuse.cluster.membership.MemberRemoval;
+import org.jpmxcfs.fuse.cluster.membership.MemberRemoval.AbsentVoter;
 import org.jpmxcfs.fuse.cluster.separation.Obstacle.Risk;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -37,24 +40,22 @@ import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.HaState;
 import org.jpmxcfs.fuse.proxmox.References;
-import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.GuestPath;
-import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
-import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 
 /**
  * Makes a stopped member of a cluster a node that serves alone. An interrupted separation is simply
  * run again: from its first step on the node no longer takes part in the cluster, so that none of
- * the later ones reaches the other nodes.
+ * the later ones reaches the other nodes. A running Raft member first calls {@link #removeMember}.
  *
  * @param root the root directory of its machine
  */
@@ -78,6 +79,7 @@ public record NodeSeparation(
      * @param cluster its name; empty if it cannot be read any more
      * @param guests ids of the node's own guests
      * @param lines what is removed; none if the node is in no cluster
+     * @param warning a risk that this node cannot judge
      */
     public record Plan(
             String node,
@@ -85,7 +87,8 @@ public record NodeSeparation(
             String cluster,
             List<String> guests,
             List<String> lines,
-            List<Obstacle> obstacles) {}
+            List<Obstacle> obstacles,
+            Optional<String> warning) {}
 
     /** Plans it for a stopped node. */
     public Plan plan(String node) throws IOException {
@@ -98,7 +101,7 @@ public record NodeSeparation(
     private Plan planOfStopped(String node) throws IOException {
         if (!NodeState.isMember(data)) {
             try (StoppedNode stopped = StoppedNode.open(data, progress)) {
-                return plan(node, stopped.files());
+                return plan(node, stopped.files(), Optional.empty());
             }
         }
         // An open node would apply entries that the cluster has not committed, and the member could
@@ -109,17 +112,31 @@ public record NodeSeparation(
             // Its journal is empty, but config.db has the tree that it serves.
             try (DatabaseReader stored = DatabaseReader.openEdited(data.database())) {
                 Tree tree = stored.loadEdited(new ArrayList<>());
-                return plan(node, new SequencedFiles(() -> tree, null));
+                return plan(node, new SequencedFiles(() -> tree, null), Optional.empty());
             }
         }
         try (OpenPast past = OpenPast.of(data);
                 PastState last = past.at(past.timeline().lastIndex(), ProgressListener.NONE)) {
-            return plan(node, new SequencedFiles(last::tree, null));
+            return plan(node, new SequencedFiles(last::tree, null), Optional.empty());
         }
     }
 
-    /** Plans it with the node's tree; refused if that may be the tree of another node. */
-    public Plan plan(String node, SharedFiles tree) throws IOException {
+    /** Plans it for a running node. */
+    public Plan plan(String node, MemberRemoval removal) throws IOException {
+        removal.awaitPendingRemoval(node);
+        return plan(
+                node,
+                removal.file().files(),
+                removal.canRemoveSelf() ? Optional.of(removal) : Optional.empty());
+    }
+
+    /**
+     * Plans it with the node's tree; refused if that may be the tree of another node.
+     *
+     * @param removal empty if the node cannot remove itself from the members
+     */
+    private Plan plan(String node, SharedFiles tree, Optional<MemberRemoval> removal)
+            throws IOException {
         boolean isMember = NodeState.isMember(data);
         Conf host = Conf.ofHost(root.resolve(HOST_CONF));
         Conf conf = tree.read(CorosyncConf.PATH).map(Conf::of).orElse(host);
@@ -130,6 +147,7 @@ public record NodeSeparation(
         boolean isOfCluster = isMember || host.content().isPresent() || hasTraces(tree);
         Obstacles obstacles = new Obstacles(tree);
         List<String> lines = new ArrayList<>();
+        Optional<String> warning = Optional.empty();
         if (isOfCluster) {
             lines.add("corosync.conf: removed");
             if (tree.kind(ClusterIdFile.PATH) == Kind.FILE) {
@@ -149,8 +167,16 @@ public record NodeSeparation(
                         "the service could not start afterwards, because %s says %s: remove that option from the file"
                                 .formatted(service.defaults(), engine.group()));
             }
-            if (isMember) {
-                addQuorumLoss(node, conf, obstacles);
+            if (removal.isPresent()) {
+                removal.get().refusal(node).ifPresent(why -> obstacles.add(Risk.QUORUM_LOSS, why));
+            } else if (isMember) {
+                Optional<AbsentVoter> voter =
+                        conf.content().flatMap(file -> AbsentVoter.of(node, file));
+                if (voter.filter(AbsentVoter::endsQuorum).isPresent()) {
+                    obstacles.add(Risk.QUORUM_LOSS, voter.get().warning());
+                } else {
+                    warning = voter.map(AbsentVoter::warning);
+                }
             } else {
                 obstacles.addQuorumDevice();
             }
@@ -161,29 +187,8 @@ public record NodeSeparation(
                 conf.clusterName(),
                 guests.stream().map(guest -> Long.toString(guest.id())).toList(),
                 lines,
-                obstacles.list());
-    }
-
-    private static void addQuorumLoss(String node, Conf conf, Obstacles obstacles) {
-        List<String> members =
-                conf.parsed().map(ConfiguredCluster::nodes).orElse(List.of()).stream()
-                        .map(ConfiguredCluster.Node::name)
-                        .toList();
-        if (members.size() == 2 && members.contains(node) && !hasWitness(conf)) {
-            obstacles.add(
-                    Risk.QUORUM_LOSS,
-                    "%s would be one of two nodes, without quorum: run 'jpmxcfs cluster remove %s' there first"
-                            .formatted(members.get(1 - members.indexOf(node)), node));
-        }
-    }
-
-    private static boolean hasWitness(Conf conf) {
-        try {
-            return CorosyncConf.parse(Names.toBytes(conf.text().orElse(""))).members().stream()
-                    .anyMatch(member -> member.kind() == Member.Kind.WITNESS);
-        } catch (CorosyncException unreadable) {
-            return false;
-        }
+                obstacles.list(),
+                warning);
     }
 
     /** The files of Corosync on a machine, those that make it start last. */
@@ -203,6 +208,22 @@ public record NodeSeparation(
         return files;
     }
 
+    /** Removes a running Raft member from the members, unless an obstacle has appeared since. */
+    public void removeMember(String node, MemberRemoval removal, Set<Risk> accepted)
+            throws IOException {
+        Obstacle.requireAccepted(plan(node, removal).obstacles(), accepted);
+        try {
+            removal.remove(node);
+            progress.accept("removed " + node + " from the members of the cluster");
+        } catch (IOException failed) {
+            if (!accepted.contains(Risk.QUORUM_LOSS)) {
+                throw failed;
+            }
+            progress.accept(
+                    "continuing, because quorum-loss is accepted: " + FailureText.of(failed));
+        }
+    }
+
     /** Plans it once more, because the tree may have changed, and carries it out. */
     public void run(String node, Set<Risk> accepted) throws IOException {
         KeptFiles replaced = new KeptFiles(root, now);
@@ -220,11 +241,26 @@ public record NodeSeparation(
         }
     }
 
-    /** Only changes the membership and the tree, without a plan and copies. */
-    public void leave(String node, boolean isPurging) throws IOException {
+    /** Shows a warning, and throws if the administrator does not want to continue. */
+    @FunctionalInterface
+    public interface Confirmation {
+        void require(String warning) throws UserException;
+    }
+
+    /**
+     * Only changes the membership and the tree, without a plan and copies. A voter is not refused,
+     * because its cluster may no longer exist, as after {@code cluster recover}.
+     */
+    public void leave(String node, boolean isPurging, Confirmation ofVoter) throws IOException {
         DataDirLock held = DataDirLock.take(data);
         try (held) {
-            if (!NodeState.isMember(data)) {
+            if (NodeState.isMember(data)) {
+                Optional<AbsentVoter> voter =
+                        AbsentVoter.of(node, new HostConfig(data.appliedCorosyncConf()).present());
+                if (voter.isPresent()) {
+                    ofVoter.require(voter.get().warning());
+                }
+            } else {
                 try (StoppedNode stopped = StoppedNode.open(data, progress)) {
                     if (!hasTraces(stopped.files())) {
                         throw new UserException(data + ": this node is in no cluster");

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.cluster.membership;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,12 +10,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.cluster.membership.MemberRemoval.AbsentVoter;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.files.Leaderless;
+import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +116,91 @@ class MemberRemovalTest {
         assertTrue(refusalOf("node2").contains("is still a member"));
     }
 
+    @Test
+    void shouldReleaseTheLockBeforeItRemovesItself() throws IOException {
+        // given a node whose writes fail from its removal on
+        growTo(3, "none");
+        long listing = node.files().inode(CorosyncConf.PATH);
+        MemberRemoval own =
+                removalThrough(change -> node.files().inode(CorosyncConf.PATH) == listing);
+
+        // when
+        own.remove("node1");
+
+        // then
+        assertEquals(List.of(member(2), member(3)), file.read().members());
+        assertEquals(List.of(), node.files().list("priv/lock"));
+    }
+
+    @Test
+    void shouldKeepAChangeThatComesBetweenTheReleaseAndItsOwnRemoval() throws IOException {
+        // given
+        growTo(3, "none");
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        MemberRemoval own =
+                removalThrough(
+                        change -> {
+                            if (change instanceof Mutation.Rename rename
+                                    && rename.to().equals(Location.of(CorosyncConf.PATH))
+                                    && isFirst.getAndSet(false)) {
+                                assertDoesNotThrow(() -> file.remove("node2"));
+                            }
+                            return true;
+                        });
+
+        // when
+        own.remove("node1");
+
+        // then
+        assertEquals(List.of(member(3)), file.read().members());
+    }
+
+    @Test
+    void shouldRemoveItselfWhileTheFileHasItsNextName() throws IOException {
+        // given
+        growTo(2, "none");
+        file.change(conf -> conf.withName("node1", "berlin"));
+        leaderFollowsFile = false;
+        MemberRemoval own =
+                removalThrough(
+                        change -> {
+                            leaderFollowsFile = true;
+                            return true;
+                        });
+
+        // when
+        own.remove("node1");
+
+        // then
+        assertEquals(List.of(member(2)), file.read().members());
+    }
+
+    @ParameterizedTest(name = "{2} leaves {0} nodes and a {1}")
+    @CsvSource({
+        "2, STANDBY, node1, true",
+        "2, WITNESS, node1, false",
+        "1, WITNESS, pi, true",
+        "1, WITNESS, node1,",
+        "2, STANDBY, pi,",
+        "2, WITNESS, removed,"
+    })
+    void shouldKnowWhetherAnAbsentVoterEndsTheQuorum(
+            int count, Member.Kind kind, String name, Boolean endsQuorum) throws IOException {
+        growTo(count, "none");
+        CorosyncConf conf =
+                file.read().withNode(new Member(9, "pi", "10.0.0.9", 5410, false, kind));
+
+        Optional<AbsentVoter> voter = AbsentVoter.of(name, conf.toBytes());
+
+        assertEquals(Optional.ofNullable(endsQuorum), voter.map(AbsentVoter::endsQuorum));
+    }
+
+    private MemberRemoval removalThrough(Predicate<Mutation> isAccepted) {
+        var files = new SequencedFiles(node::tree, new Leaderless(node.sequencer(), isAccepted));
+        return new MemberRemoval(
+                new MembershipFile(files, nanos -> {}), this::order, Duration.ZERO);
+    }
+
     private String refusalOf(String name) {
         return assertThrows(UserException.class, () -> removal.remove(name)).getMessage();
     }
@@ -136,7 +230,7 @@ class MemberRemovalTest {
                 member.id(),
                 "",
                 null,
-                false,
+                member.id() == 1,
                 true,
                 isOnline,
                 null,

@@ -74,6 +74,7 @@ class ClusterGrowthIT {
         keepTheRemovedNodeOutWhetherItRunsOrIsStartedAgain();
         takeTheRemovedNodeAgainWithAnIdThatNoneHasHad();
         confirmTheRemovalOfTheNodeThatIsAsked();
+        separateTheLeaderOfTwo();
     }
 
     private static void makeManyFiles(Member first) throws IOException {
@@ -211,6 +212,7 @@ class ClusterGrowthIT {
 
         // when the command is asked, then it refuses
         requireLine("first start or remove node3", other.command("remove", needed.name()));
+        requireLine("first start or remove node3", new ServiceSeparation(other, other::stop).run());
         assertArrayEquals(before, Files.readAllBytes(file));
 
         // when the file is edited, and there is an election
@@ -316,6 +318,24 @@ class ClusterGrowthIT {
         asked.command("remove", asked.name()).requireSuccess();
 
         Until.holds("two are left", () -> removed.status().order().members().size() == 2);
+    }
+
+    private void separateTheLeaderOfTwo() throws Exception {
+        // given
+        List<Member> both = List.of(removed, cluster.others(removed).get(1));
+        Member leader = cluster.awaitLeader(both);
+        Member other = both.get(both.get(0) == leader ? 1 : 0);
+        Path files = other.path("nodes/" + leader.name());
+        patiently(() -> Files.createDirectories(files));
+        Until.holds("both are online", () -> leader.status().order().onlineCount() == 2);
+
+        // when
+        new ServiceSeparation(leader, leader::stop).run().requireSuccess();
+
+        // then the other node has quorum, and a script may still remove the separated one
+        patiently(() -> Files.writeString(other.path("alone"), "x"));
+        assertFalse(Files.exists(other.path("priv/lock/file-corosync_conf")));
+        other.command("remove", leader.name()).requireSuccess();
     }
 
     /** The removed node says what it is, takes nothing, and has nothing of what came later. */

@@ -23,7 +23,6 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.MemberRemoval;
-import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.membership.PlannedInvitation;
 import org.jpmxcfs.fuse.cluster.membership.Token;
 import org.jpmxcfs.fuse.cluster.separation.NodeSeparation;
@@ -281,11 +280,18 @@ public final class ClusterCommand extends CommandGroup {
             @Mixin NodeMountOption mountPoint,
             @Mixin JsonOption json)
             throws IOException {
-        Path mount = mountPoint.path();
-        MembershipFile file = new MembershipFile(LiveMount.served(mount).files());
-        boolean hasFiles =
-                file.read().member(node).filter(one -> one.kind() == Kind.NODE).isPresent();
-        new MemberRemoval(file, () -> LiveMount.at(mount).status().order()).remove(node);
+        LiveMount mount = LiveMount.served(mountPoint.path());
+        MemberRemoval removal = mount.memberRemoval();
+        Optional<Member> listed = removal.file().read().member(node);
+        // A separated node has removed itself, and only its files are left.
+        boolean isSeparated =
+                listed.isEmpty()
+                        && !mount.status().order().hasMember(node)
+                        && mount.files().list("nodes").contains(node);
+        boolean hasFiles = isSeparated || listed.filter(one -> one.kind() == Kind.NODE).isPresent();
+        if (!isSeparated) {
+            removal.remove(node);
+        }
         String rest =
                 hasFiles ? "; its files in nodes/" + node + " are kept until you delete them" : "";
         json.text().println(node + " is removed" + rest);
@@ -298,8 +304,8 @@ public final class ClusterCommand extends CommandGroup {
                 "Take this member out of its cluster so that it can join again; it"
                         + " keeps the tree.",
                 "To let a node serve alone permanently, use 'jpmxcfs node separate'.",
-                "Stop the service first. Afterwards, remove the node on another member with 'jpmxcfs "
-                        + "cluster remove'."
+                "First run 'jpmxcfs cluster remove' on another member, then stop the service here."
+                        + " If this node may still be a voter, the command warns, and asks unless a script runs it."
             },
             footer = "  jpmxcfs cluster leave --to-local")
     void leave(
@@ -315,6 +321,7 @@ public final class ClusterCommand extends CommandGroup {
                                     "Delete the files of all other nodes and their guests, and the"
                                             + " references to them in other files.")
                     boolean purge,
+            @Mixin YesOption yes,
             @Mixin DataDirOption dataDir,
             @Mixin NodeNameOption node,
             @Mixin JsonOption json)
@@ -322,10 +329,18 @@ public final class ClusterCommand extends CommandGroup {
         DataDirectory data = dataDir.directory();
         String nodeName = node.nameIn(data);
         new NodeSeparation(Path.of("/"), data, Instant.now(), json.text()::println)
-                .leave(nodeName, purge);
+                .leave(
+                        nodeName,
+                        purge,
+                        warning -> {
+                            err().println("warning: " + warning);
+                            err().flush();
+                            yes.askIfTyped(
+                                    "Continue only if the node was removed, is a copy, or its cluster is given up. Continue?");
+                        });
         json.text()
                 .println(
-                        "%s is a standalone node now; if the cluster has other members, run 'jpmxcfs cluster remove %1$s' on one of them"
+                        "%s is a standalone node now; if its cluster still lists it, run 'jpmxcfs cluster remove %1$s' there"
                                 .formatted(nodeName));
         json.print(new Left(nodeName, purge));
     }

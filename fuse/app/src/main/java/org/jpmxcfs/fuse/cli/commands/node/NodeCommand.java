@@ -28,7 +28,6 @@ import org.jpmxcfs.fuse.cli.options.RootOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cluster.membership.MemberRemoval;
-import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.separation.NodeRemoval;
 import org.jpmxcfs.fuse.cluster.separation.NodeSeparation;
 import org.jpmxcfs.fuse.cluster.separation.Obstacle;
@@ -37,6 +36,7 @@ import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.KeptFiles;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Cluster;
 import org.jpmxcfs.log.util.UserException;
@@ -129,6 +129,8 @@ public final class NodeCommand extends CommandGroup {
                         + " what will change, and asks.",
                 "What belongs to other nodes is removed here and kept in a copy. An interrupted"
                         + " separation can be run again.",
+                "Leave the service running: a Raft member first removes itself from the members,"
+                        + " and refuses if the quorum needs its vote.",
                 "Afterwards, run 'jpmxcfs node remove' on another node."
             },
             footer = {
@@ -164,14 +166,23 @@ public final class NodeCommand extends CommandGroup {
             }
             return;
         }
+        plan.warning().ifPresent(warning -> err().println("warning: " + warning));
         if (options.isDryRun()) {
             return;
         }
         Obstacle.requireAccepted(plan.obstacles(), accepted.risks);
         options.confirm(plan.node() + " will share nothing with the other nodes.");
-        // After a failure the node serves alone, or as before.
+        // After a failure the node serves alone or as before, or is removed and read-only.
         services.startAfter(
                 () -> {
+                    // A daemon that is no service is refused below, so it must stay a member.
+                    if (mountPoint.isPresent() && services.areManaged()) {
+                        MemberRemoval removal = LiveMount.at(mountPoint.get()).memberRemoval();
+                        if (removal.canRemoveSelf()) {
+                            services.stop(ServiceUnit.HA); // it needs quorum to close its watchdog
+                            separation.removeMember(plan.node(), removal, accepted.risks);
+                        }
+                    }
                     services.stop();
                     services.stop(TreeServices.COROSYNC);
                     separation.run(plan.node(), accepted.risks);
@@ -186,7 +197,7 @@ public final class NodeCommand extends CommandGroup {
 
     private static NodeSeparation.Plan plan(NodeSeparation separation, LiveMount mount)
             throws IOException {
-        return separation.plan(mount.status().daemon().node(), mount.files());
+        return separation.plan(mount.status().daemon().node(), mount.memberRemoval());
     }
 
     private static void show(NodeSeparation.Plan plan, AcceptOption accepted, PlanOptions options) {
@@ -241,11 +252,7 @@ public final class NodeCommand extends CommandGroup {
         KeptFiles replaced = new KeptFiles(options.root(), Instant.now());
         removal.run(replaced);
         if (mount.status().order().mode() == OrderStatus.Mode.RAFT) {
-            Path point = mount.point();
-            new MemberRemoval(
-                            new MembershipFile(mount.files()),
-                            () -> LiveMount.at(point).status().order())
-                    .requireCommit(node);
+            mount.memberRemoval().requireCommit(node);
         }
         options.say(
                 "%s is removed; copies of its files are in %s, and 'jpmxcfs restore nodes/%1$s --at=%d' brings them back"

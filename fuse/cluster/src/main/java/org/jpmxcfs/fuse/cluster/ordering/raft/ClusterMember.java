@@ -126,7 +126,7 @@ public final class ClusterMember extends ClusterOrdering {
                         materializer::tree,
                         watch,
                         hostConfig.map(HostConfig::new),
-                        new HostConfig(stored.directory().resolve("corosync.conf")),
+                        new HostConfig(data.appliedCorosyncConf()),
                         this::named,
                         this::presentMembers,
                         this::follow);

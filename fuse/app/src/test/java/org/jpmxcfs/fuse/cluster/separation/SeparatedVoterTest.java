@@ -1,0 +1,121 @@
+package org.jpmxcfs.fuse.cluster.separation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Set;
+import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.cluster.membership.HostConfig;
+import org.jpmxcfs.fuse.cluster.membership.MemberRemoval;
+import org.jpmxcfs.fuse.cluster.membership.MemberRemoval.AbsentVoter;
+import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
+import org.jpmxcfs.fuse.cluster.membership.TestMembers;
+import org.jpmxcfs.fuse.cluster.membership.TestMembers.Running;
+import org.jpmxcfs.fuse.cluster.separation.Obstacle.Risk;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The second of two Raft members takes itself out. */
+@Tag("slow")
+class SeparatedVoterTest {
+    @TempDir private Path directory;
+    private TestMembers members;
+    private Running one;
+    private Running two;
+    private DataDirectory data;
+    private NodeSeparation separation;
+    private MemberRemoval removal;
+
+    @BeforeEach
+    void form() throws Exception {
+        members = new TestMembers(directory);
+        one = members.found();
+        two = members.join("node2", one);
+        data = TestMembers.data(two.machine);
+        separation = new NodeSeparation(two.machine, data, Instant.now(), line -> {});
+        removal = new MemberRemoval(new MembershipFile(two.files), two.member::status);
+        Until.holds(
+                "both vote",
+                () ->
+                        two.member.status().members().stream()
+                                        .filter(member -> member.voter() && member.online())
+                                        .count()
+                                == 2);
+        Until.holds(
+                "corosync.conf is applied",
+                () ->
+                        AbsentVoter.of(
+                                        "node2",
+                                        new HostConfig(data.appliedCorosyncConf()).present())
+                                .isPresent());
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        members.stopAll();
+    }
+
+    @Test
+    void shouldContinueASeparationThatWasInterruptedAfterTheRemoval() throws Exception {
+        // given
+        separation.removeMember("node2", removal, Set.of());
+
+        // when
+        assertFalse(removal.canRemoveSelf());
+        Obstacle.requireAccepted(separation.plan("node2", removal).obstacles(), Set.of());
+        members.stop(two);
+        separation.run("node2", Set.of());
+
+        // then
+        assertFalse(NodeState.isMember(data));
+        assertTrue(one.files.makeDirectory("alone"));
+    }
+
+    @Test
+    void shouldSeparateWithoutARemovalOnlyIfTheRiskIsAccepted() throws Exception {
+        // given
+        two.files.delete(CorosyncConf.PATH);
+        assertThrows(
+                UserException.class, () -> separation.removeMember("node2", removal, Set.of()));
+
+        // when
+        separation.removeMember("node2", removal, Set.of(Risk.QUORUM_LOSS));
+        members.stop(two);
+        separation.run("node2", Set.of(Risk.QUORUM_LOSS));
+
+        // then
+        assertFalse(NodeState.isMember(data));
+    }
+
+    @Test
+    void shouldWarnBeforeAVoterLeavesAndLetAScriptContinue() throws Exception {
+        // given
+        members.stop(two);
+        NodeSeparation.Confirmation declined =
+                warning -> {
+                    throw new UserException(warning);
+                };
+        assertThrows(UserException.class, () -> separation.leave("node2", false, declined));
+        assertTrue(NodeState.isMember(data));
+
+        // when
+        CommandRun run = CommandRun.of("cluster", "leave", "--to-local", "--data-dir=" + data);
+
+        // then
+        assertEquals(0, run.status(), run::toString);
+        assertTrue(run.err().contains("node1 would have no quorum"), run::toString);
+        assertFalse(NodeState.isMember(data));
+    }
+}
