@@ -103,10 +103,11 @@ final class ClusterOperator {
     void run() throws Exception {
         log(step.describe() + " (" + target.name() + ")");
         switch (step.kind()) {
-            case REMOVE, DELNODE, NODE_REMOVE, REPLACE, EMPTY -> removeAndAdd();
+            case REMOVE, DELNODE, NODE_REMOVE, REPLACE, EMPTY, SEPARATE, LEAVE -> removeAndAdd();
             case CLONE -> bootClone();
             case ABSENCE, BIT_FLIP -> keepAway();
-            case NAMES -> loseNames();
+            case NAMES -> cutWhileNamesAre(List.of());
+            case WRONG_ADDRESSES -> cutWhileNamesAre(hostLines(node -> raft.spareHost().address()));
         }
         bootAll();
         require("all members have the same tree", () -> console.member().findsAlike(nodes.size()));
@@ -127,8 +128,10 @@ final class ClusterOperator {
             target.daemon().deleteData("*");
             Workplace.empty(target.daemon().beside("run"));
             Workplace.empty(target.daemon().beside("corosync"));
+        } else if (step.kind() == Kind.LEAVE) {
+            leaveBeforeRemoval();
         }
-        forTargets(this::remove);
+        forTargets(step.kind() == Kind.SEPARATE ? this::separate : this::remove);
         elect();
         requireChanges();
         for (OperatedNode node : nodes) {
@@ -139,6 +142,33 @@ final class ClusterOperator {
         bootAll();
         require("the voters are those of corosync.conf", () -> console.voters().equals(listed()));
         forTargets(this::addIfRemoved);
+    }
+
+    /** The operator heeds a warning, and starts the member again. */
+    private void leaveBeforeRemoval() throws Exception {
+        target.node().stop();
+        if (target.typeLeave().status() != 0) {
+            target.node().boot();
+        }
+        requireChanges();
+    }
+
+    /** A node that is down can only be removed. */
+    private void separate(OperatedNode node) throws Exception {
+        if (!node.node().isUp()) {
+            remove(node);
+            return;
+        }
+        if (step.manner() == Manner.INTERRUPTED) {
+            node.separate(() -> !console.lists(node));
+        }
+        require(
+                "a harmless separation succeeds",
+                () -> node.separate(() -> false).status() == 0 || !canSpare(node));
+        if (!node.node().isUp()) {
+            require("the others accept a change after a separation", console::acceptsWrite);
+            console.run(On.MOUNT, "cluster", "remove", node.name()).requireSuccess();
+        }
     }
 
     /** Repeats a refused removal for as long as it would be harmless. */
@@ -255,7 +285,7 @@ final class ClusterOperator {
                 new ArrayList<>(List.of("cluster", "join", "--yes", "--token-file=" + token));
         join.add("--node=" + node.name());
         join.add("--address=" + node.node().host().address());
-        if (step.kind() == Kind.BIT_FLIP) {
+        if (step.kind() == Kind.BIT_FLIP || step.kind() == Kind.SEPARATE) {
             join.add("--replace");
         }
         return join.toArray(String[]::new);
@@ -402,14 +432,11 @@ final class ClusterOperator {
         Cluster.patiently(() -> Files.write(console.node().path("ha/manager_status"), content));
     }
 
-    private void loseNames() throws Exception {
-        List<String> hosts =
-                nodes.stream()
-                        .map(node -> node.node().host().address() + " " + node.name() + ".test")
-                        .toList();
+    private void cutWhileNamesAre(List<String> faultyHosts) throws Exception {
+        List<String> hosts = hostLines(node -> node.node().host().address());
         Files.write(hostsFile(), hosts);
         setAddresses(node -> node.name() + ".test");
-        Files.write(hostsFile(), List.of());
+        Files.write(hostsFile(), faultyHosts);
         loseAnother();
         target.node().host().unplug();
         Thread.sleep(CUT_MILLIS);
@@ -418,6 +445,12 @@ final class ClusterOperator {
         Files.write(hostsFile(), hosts);
         bootAll();
         setAddresses(node -> node.node().host().address());
+    }
+
+    private List<String> hostLines(Function<OperatedNode, String> address) {
+        return nodes.stream()
+                .map(node -> address.apply(node) + " " + node.name() + ".test")
+                .toList();
     }
 
     private void setAddresses(Function<OperatedNode, String> address) {

@@ -10,7 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.InProcess;
+import org.jpmxcfs.fuse.it.TypedCommand;
 import org.jpmxcfs.fuse.it.cluster.Member;
+import org.jpmxcfs.fuse.it.cluster.ServiceSeparation;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -66,8 +68,26 @@ record OperatedNode(DisturbedNode node, Member member) {
 
     /** Runs a command on its host, and logs the outcome. */
     CommandRun run(On place, String... words) {
-        CommandRun run = runQuietly(place, words);
-        String said = (run.err() + run.out()).strip().replace('\n', ' ');
+        return logged(runQuietly(place, words), words);
+    }
+
+    /** Runs {@code node separate}, which stops the daemon, until the condition holds. */
+    CommandRun separate(Callable<Boolean> shouldKill) throws Exception {
+        return logged(
+                new ServiceSeparation(member, node::stop).runUntil(shouldKill), "node", "separate");
+    }
+
+    /** Types {@code cluster leave} on a terminal, and answers a question with no. */
+    CommandRun typeLeave() throws IOException, InterruptedException {
+        String line =
+                "'%s' cluster leave --to-local --node=%s --data-dir='%s'"
+                        .formatted(Daemon.launcher(), name(), daemon().data());
+        TypedCommand typed = TypedCommand.of(Path.of("/bin/bash"), line, "n");
+        return logged(new CommandRun(typed.status(), typed.shown(), ""), "cluster", "leave");
+    }
+
+    private CommandRun logged(CommandRun run, String... words) {
+        String said = (run.err() + run.out()).strip().replaceAll("\\R", " ");
         ClusterOperator.log(
                 "%s$ %s %s: status %d: %s"
                         .formatted(

@@ -32,7 +32,10 @@ record OperatorStep(
         CLONE("a clone of it boots at another address"),
         ABSENCE("it is off until the entries that it lacks are deleted"),
         BIT_FLIP("it is off, and a bit flips in the leader's entries that it lacks"),
-        NAMES("host names stop resolving, and it is cut off for 8 s");
+        NAMES("host names stop resolving, and it is cut off for 8 s"),
+        LEAVE("cluster leave is typed before its removal"),
+        WRONG_ADDRESSES("host names resolve to a wrong address, and it is cut off for 8 s"),
+        SEPARATE("node separate");
 
         private final String text;
 
@@ -41,7 +44,10 @@ record OperatorStep(
         }
 
         boolean removes() {
-            return this == REMOVE || this == DELNODE || this == NODE_REMOVE || destroys();
+            return switch (this) {
+                case REMOVE, DELNODE, NODE_REMOVE, REPLACE, EMPTY, SEPARATE, LEAVE -> true;
+                case CLONE, ABSENCE, BIT_FLIP, NAMES, WRONG_ADDRESSES -> false;
+            };
         }
 
         /** Whether the target stops permanently, so that the majority can spare no other member. */

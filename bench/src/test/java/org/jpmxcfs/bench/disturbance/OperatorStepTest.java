@@ -55,6 +55,17 @@ class OperatorStepTest {
     }
 
     @Test
+    void shouldLetAMemberTakeItselfOutWhileAnotherOfThreeIsDown() {
+        Set<Kind> kinds =
+                STEPS.stream()
+                        .filter(step -> step.isAnotherDown() && step.ranks().size() == 3)
+                        .map(OperatorStep::kind)
+                        .collect(Collectors.toSet());
+
+        assertTrue(kinds.containsAll(Set.of(Kind.SEPARATE, Kind.LEAVE)), kinds::toString);
+    }
+
+    @Test
     void shouldLeaveTheConsoleAndAMajorityRunning() {
         assertFalse(STEPS.isEmpty());
         for (OperatorStep step : STEPS) {

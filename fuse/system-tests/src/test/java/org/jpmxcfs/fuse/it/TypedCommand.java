@@ -12,11 +12,11 @@ import java.util.Map;
  *
  * @param shown all that the terminal has shown
  */
-record TypedCommand(int status, String shown) {
+public record TypedCommand(int status, String shown) {
     private static final String QUESTION_END = "[y/N] ";
 
     /** Runs a line, and types the answer if a question comes. */
-    static TypedCommand of(Path bash, String line, String answer)
+    public static TypedCommand of(Path bash, String line, String answer)
             throws IOException, InterruptedException {
         // The shell would replace itself with its last command.
         String shell = "\"$TYPED_IN\" --norc +o history -ic \"$TYPED; exit\"";
@@ -38,7 +38,7 @@ record TypedCommand(int status, String shown) {
         }
     }
 
-    boolean hasAsked() {
+    public boolean hasAsked() {
         return shown.contains(QUESTION_END);
     }
 }
