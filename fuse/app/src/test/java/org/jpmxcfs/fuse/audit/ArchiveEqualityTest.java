@@ -138,7 +138,7 @@ class ArchiveEqualityTest {
         switch (random.nextInt(24)) {
             case 0, 1, 2 -> {
                 archived.node().archiveAll();
-                archived.node().archive.storeTrees(() -> false);
+                archived.node().archive.protection().storeTrees(() -> false);
             }
             case 3 -> killWhileArchiving(archived);
             case 4 -> dropSome(archived, 0);

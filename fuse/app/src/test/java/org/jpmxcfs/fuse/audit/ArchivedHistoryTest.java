@@ -119,7 +119,9 @@ class ArchivedHistoryTest {
         assertTrue(history().contains("storage"), history());
         List<JournalStat.SegmentStat> segments = archive.state().orElseThrow().records().segments();
 
-        assertTrue(archive.dropBefore(segments.get(segments.size() - 1).firstIndex(), () -> false));
+        assertTrue(
+                archive.trimming()
+                        .dropBefore(segments.get(segments.size() - 1).firstIndex(), () -> false));
 
         assertFalse(history().contains("storage"), history());
         assertTrue(history().contains("deleted up to"), history());
@@ -138,7 +140,7 @@ class ArchivedHistoryTest {
         long last = cluster.node().lastIndex();
         work();
         cluster.node().dropJournalUpTo(last);
-        assertTrue(cluster.node().archive.isUrgent());
+        assertTrue(cluster.node().archive.filling().isUrgent());
 
         cluster.node().archiveAll();
 
@@ -166,7 +168,7 @@ class ArchivedHistoryTest {
                 });
         work();
         cluster.node().archive.load();
-        assertTrue(cluster.node().archive.isUrgent());
+        assertTrue(cluster.node().archive.filling().isUrgent());
 
         archiveAndDropJournal();
 
@@ -230,6 +232,7 @@ class ArchivedHistoryTest {
 
         cluster.node()
                 .archive
+                .editing()
                 .edit((records, chain) -> records.rewrite(0, this::withOtherText, nanos -> true));
 
         CommandRun altered = run("audit", "verify");
@@ -314,7 +317,7 @@ class ArchivedHistoryTest {
         Files.writeString(cluster.data().archive().base(), "no database");
 
         assertTrue(history().contains("memory"), history());
-        cluster.node().archive.check(Instant.now(), () -> false);
+        cluster.node().archive.protection().check(Instant.now(), () -> false);
         assertTrue(
                 cluster.node().archive.trouble().contains("base.db"),
                 cluster.node().archive::trouble);
@@ -330,15 +333,15 @@ class ArchivedHistoryTest {
         Path file = archive.state().orElseThrow().records().segments().get(0).file();
         byte[] backup = Files.readAllBytes(file);
         overwriteEnd(file);
-        archive.check(Instant.now().plus(Duration.ofDays(6)), () -> false);
+        archive.protection().check(Instant.now().plus(Duration.ofDays(6)), () -> false);
         assertEquals("", archive.trouble());
 
-        archive.check(Instant.now().plus(Duration.ofDays(7)), () -> false);
+        archive.protection().check(Instant.now().plus(Duration.ofDays(7)), () -> false);
 
         assertTrue(archive.trouble().contains(file.toString()), archive::trouble);
         assertTrue(history().contains("damage in the archive"), history());
         Files.write(file, backup);
-        archive.check(Instant.now().plus(Duration.ofDays(7)), () -> false);
+        archive.protection().check(Instant.now().plus(Duration.ofDays(7)), () -> false);
         assertEquals("", archive.trouble());
         assertEquals(whole, history());
     }
@@ -354,11 +357,11 @@ class ArchivedHistoryTest {
         cluster.redactPassword();
         overwriteEnd(file);
         Instant later = Instant.now().plus(Duration.ofDays(7));
-        archive.check(later, () -> false);
+        archive.protection().check(later, () -> false);
         cluster.carryOutRedactions();
 
         Files.write(file, backup);
-        archive.check(later, () -> false);
+        archive.protection().check(later, () -> false);
         cluster.carryOutRedactions();
 
         assertFalse(StoredTexts.in(cluster.data().journal()).contains(password));
@@ -422,7 +425,7 @@ class ArchivedHistoryTest {
 
         Files.delete(cluster.data().archive().records().resolve("stray"));
         assertFalse(StoredTexts.in(cluster.data().journal()).contains(recent));
-        assertTrue(cluster.node().archive.lacksRedaction("r1"));
+        assertTrue(cluster.node().archive.editing().lacksRedaction("r1"));
     }
 
     @Test
@@ -434,7 +437,7 @@ class ArchivedHistoryTest {
         assertTrue(history().contains("ann@pve"), history());
         assertTrue(history().contains("not recorded from"), history());
         cluster.node().archive.load();
-        assertTrue(cluster.node().archive.isUrgent());
+        assertTrue(cluster.node().archive.filling().isUrgent());
     }
 
     @Test
@@ -445,7 +448,7 @@ class ArchivedHistoryTest {
         cluster.node().materializer.flush();
 
         cluster.node().journal.restartAt(1);
-        archive.catchUp();
+        archive.filling().catchUp();
         archive.load();
         archive.advance(() -> false);
 

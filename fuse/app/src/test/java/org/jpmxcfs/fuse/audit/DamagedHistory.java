@@ -127,7 +127,7 @@ final class DamagedHistory {
         passwords.add(original.usePassword());
         original.editGuest();
         original.node().archiveAll();
-        original.node().archive.storeTrees(() -> false);
+        original.node().archive.protection().storeTrees(() -> false);
         ArchiveEqualityTest.index(original);
         if (day == DAYS - 2) {
             original.node().dropJournalUpTo(dayEnds.last());
@@ -305,10 +305,10 @@ final class DamagedHistory {
     private static void maintain(BusyCluster node) throws IOException {
         Archive archive = node.node().archive;
         archive.load();
-        archive.check(Instant.now().plus(Duration.ofDays(8)), () -> false);
+        archive.protection().check(Instant.now().plus(Duration.ofDays(8)), () -> false);
         node.runHa();
         node.node().archiveAll();
-        archive.storeTrees(() -> false);
+        archive.protection().storeTrees(() -> false);
         node.trail().advance();
     }
 

@@ -78,7 +78,7 @@ class RecordedArchiveTest {
         // when the daemon has run, and a file of the second day is lost
         try (StoredNode node = StoredNode.open(data.path())) {
             node.archive.load();
-            node.archive.storeTrees(() -> false);
+            node.archive.protection().storeTrees(() -> false);
         }
         Files.delete(data.archive().records().resolve("20261229-1936.cq4.gz"));
         FileTree.delete(HistoryIndex.in(data.journal()));

@@ -156,7 +156,7 @@ class RedactionReachTest {
             case 1 -> stored.archiveAll();
             case 2 -> {
                 stored.archiveAll();
-                stored.archive.storeTrees(() -> false);
+                stored.archive.protection().storeTrees(() -> false);
                 stored.dropJournalUpTo(last);
             }
             case 3 -> {

@@ -104,12 +104,12 @@ class ReportedDamageTest {
     void shouldKeepAWholeTreeThatCannotBeReadAtPresent() throws IOException {
         try (StoredNode node = StoredNode.open(directory)) {
             node.archiveAll();
-            node.archive.storeTrees(() -> false);
+            node.archive.protection().storeTrees(() -> false);
             Path tree = WholeTree.listIn(data.archive().trees()).get(0).file();
             Files.delete(tree);
             Files.createDirectory(tree); // root could read a file without permissions
 
-            node.archive.check(Instant.now().plus(Duration.ofDays(8)), () -> false);
+            node.archive.protection().check(Instant.now().plus(Duration.ofDays(8)), () -> false);
 
             assertTrue(Files.exists(tree));
             assertFalse(node.archive.trouble().isEmpty());

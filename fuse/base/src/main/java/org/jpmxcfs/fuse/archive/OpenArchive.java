@@ -142,7 +142,8 @@ public record OpenArchive(
 
     /** Whether history before its base was recorded, and has been deleted. */
     public boolean hasDeletedHistory() throws IOException {
-        return records.firstIndex() > 1 || timeline.isBaseAdvanced(); // see Archive.create
+        // See ArchiveFilling.create.
+        return records.firstIndex() > 1 || timeline.isBaseAdvanced();
     }
 
     /**

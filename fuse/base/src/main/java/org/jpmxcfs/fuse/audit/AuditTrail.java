@@ -189,7 +189,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         removedTexts = done.texts();
         List<Redaction> due = new ArrayList<>();
         for (Redaction redaction : redactions.all()) {
-            if (!done.has(redaction) || archive.lacksRedaction(redaction.id())) {
+            if (!done.has(redaction) || archive.editing().lacksRedaction(redaction.id())) {
                 due.add(redaction);
             }
         }
@@ -244,7 +244,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             done.add(redaction, run.indexes(), run.texts());
             if (run.archiveFailure().isEmpty()) {
                 own.finish(request);
-                archive.noteRedacted(redaction.id());
+                archive.editing().noteRedacted(redaction.id());
             }
             removedTexts = done.texts();
             LOG.info(

@@ -16,6 +16,7 @@ import java.util.function.LongPredicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.archive.ArchiveEditing;
 import org.jpmxcfs.fuse.audit.Redaction.FileVersion;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.log.EntryRange;
@@ -130,9 +131,9 @@ final class RedactionRun {
     }
 
     /** A failure of the archive must not keep a content in the journal. */
-    private boolean edit(Archive archive, Archive.Edit edit) throws IOException {
+    private boolean edit(Archive archive, ArchiveEditing.Edit edit) throws IOException {
         try {
-            return archiveFailure != null || archive.edit(edit);
+            return archiveFailure != null || archive.editing().edit(edit);
         } catch (IOException e) {
             archiveFailure = e;
             if (isJournalDone) {
@@ -208,7 +209,7 @@ final class RedactionRun {
         } catch (JournalException e) {
             requireDamage(e);
         }
-        archive.editTrees(edit);
+        archive.editing().editTrees(edit);
         try {
             removeFromStates(data.archive().records(), data.archive().base());
         } catch (StoreException e) {

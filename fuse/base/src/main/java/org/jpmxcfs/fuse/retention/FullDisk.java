@@ -181,7 +181,8 @@ final class FullDisk {
             return;
         }
         paidIndex = journal.lastIndex();
-        archive.giveUpOldest(refusedBytes + SEGMENT_BYTES)
+        archive.trimming()
+                .giveUpOldest(refusedBytes + SEGMENT_BYTES)
                 .ifPresent(first -> losses.noteBefore(first, disk.freeBytes()));
         if (archive.state().isEmpty()) {
             losses.forgetArchive();

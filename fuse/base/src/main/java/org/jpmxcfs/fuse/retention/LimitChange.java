@@ -63,7 +63,9 @@ record LimitChange(History former, String warning) {
                         .formatted(
                                 limits.text(),
                                 Instant.ofEpochMilli(firstMillis).truncatedTo(ChronoUnit.SECONDS),
-                                archived.isPresent() ? archive.firstIndexFrom(first) : first,
+                                archived.isPresent()
+                                        ? archive.trimming().firstIndexFrom(first)
+                                        : first,
                                 now.plus(limits.steadyTime()).truncatedTo(ChronoUnit.SECONDS),
                                 former.text());
         return Optional.of(new LimitChange(former, warning));

@@ -252,10 +252,10 @@ public final class Retention implements AutoCloseable {
         long wanted = plan.firstWantedRecord(records.get(), keptArchiveBytes);
         // It goes on even if the journal passes its limit, or the archive would never shrink.
         if (wanted <= records.get().firstIndex()
-                || !archive.dropBefore(wanted, () -> shouldStop() && mustYield())) {
+                || !archive.trimming().dropBefore(wanted, () -> shouldStop() && mustYield())) {
             return false;
         }
-        long first = archive.firstIndexFrom(wanted);
+        long first = archive.trimming().firstIndexFrom(wanted);
         LOG.info("deleted the archived history before entry {}", first);
         if (wanted > plan.firstWantedRecordWithSpace(records.get())
                 && disk.freeBytes() < disk.reserveBytes()) {
@@ -371,14 +371,14 @@ public final class Retention implements AutoCloseable {
     private void protectArchive() {
         restedNanos = System.nanoTime();
         if (hasDerivedSpace() && !hasSegmentBegun()) {
-            archive.check(clock.instant(), this::shouldPostpone);
+            archive.protection().check(clock.instant(), this::shouldPostpone);
         }
         storeTrees();
     }
 
     private void storeTrees() {
         if (hasDerivedSpace() && !hasSegmentBegun()) {
-            archive.storeTrees(this::shouldPostpone);
+            archive.protection().storeTrees(this::shouldPostpone);
         }
     }
 
@@ -410,7 +410,7 @@ public final class Retention implements AutoCloseable {
     /** Archives some entries if that is due; returns whether it did. */
     boolean advanceArchive() {
         restedNanos = System.nanoTime();
-        return (archive.isUrgent() || (isQuiet && archive.isDue()))
+        return (archive.filling().isUrgent() || (isQuiet && archive.filling().isDue()))
                 && !fullDisk.isSpaceAwaited()
                 && archiveWithinSpace();
     }

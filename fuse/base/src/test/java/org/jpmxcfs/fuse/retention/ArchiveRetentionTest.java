@@ -119,7 +119,7 @@ class ArchiveRetentionTest {
 
         rewrite(STATUS, 3);
 
-        node.archive.check(Instant.now(), () -> false);
+        node.archive.protection().check(Instant.now(), () -> false);
         assertTrue(node.archive.trouble().contains("base.db"), node.archive::trouble);
         assertTrue(hasGrant());
         assertWithinSize();

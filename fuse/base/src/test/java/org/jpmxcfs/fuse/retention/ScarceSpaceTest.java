@@ -91,7 +91,7 @@ class ScarceSpaceTest {
             node.write("notes", "short");
             node.write("user.cfg", GRANT);
             node.archiveAll();
-            node.archive.storeTrees(() -> false);
+            node.archive.protection().storeTrees(() -> false);
             node.journal.endSegment();
             node.write("small", "text");
             node.materializer.flush();

@@ -197,7 +197,7 @@ final class NodeStorage extends NodePart {
                                         text ->
                                                 LossNote.report(
                                                         config.data(), text, Instant.now())));
-        materializer.beforeInstall(archive::catchUp);
+        materializer.beforeInstall(archive.filling()::catchUp);
         audit =
                 started(
                         new AuditTrail(
