@@ -15,6 +15,7 @@ import org.jpmxcfs.materializer.history.Bridge;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /**
  * Lets the archive serve the changes that a {@link Bridge} has replaced in the journal.
@@ -24,9 +25,11 @@ import org.jpmxcfs.materializer.sqlite.DatabasePosition;
  * those files changes again. That period loses only its locks and HA's status files.
  *
  * @param base of the journal; no other thread or process may replace it meanwhile
+ * @param view of the history, which is discarded with the base: it may have read placeholders
  * @param journal its final entries
  */
-public record BridgedPeriod(ArchiveFiles files, Path base, EntrySource journal, UUID journalId) {
+public record BridgedPeriod(
+        ArchiveFiles files, Path base, Path view, EntrySource journal, UUID journalId) {
     /**
      * Advances the base if the archive has changes that a bridge has replaced, and lacks none that
      * the journal has. Returns whether it did.
@@ -53,6 +56,7 @@ public record BridgedPeriod(ArchiveFiles files, Path base, EntrySource journal, 
             }
         }
         DatabaseRebuild.run(base, base, journal, journalId, last, progress);
+        DerivedDatabase.discard(view);
         return true;
     }
 

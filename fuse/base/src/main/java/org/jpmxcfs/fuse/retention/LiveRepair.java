@@ -224,9 +224,9 @@ final class LiveRepair {
                     progress.advance(archive.lastIndex(), last);
                 }
                 BridgedPeriod period =
-                        new BridgedPeriod(data.archive(), data.base(), journal, journal.id());
+                        new BridgedPeriod(
+                                data.archive(), data.base(), data.view(), journal, journal.id());
                 if (period.leaveToArchive(last, progress)) {
-                    DerivedDatabase.discard(data.view()); // it may have read placeholders
                     baseIndex = DatabasePosition.indexOf(data.base());
                 }
             }

@@ -42,7 +42,6 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -315,11 +314,10 @@ public final class JournalCommand extends CommandGroup {
                     new BridgedPeriod(
                             data.archive(),
                             data.base(),
+                            data.view(),
                             stored.finalEntries(),
                             stored.journal().id());
-            if (period.leaveToArchive(Long.MAX_VALUE, progress)) {
-                DerivedDatabase.discard(data.view());
-            }
+            period.leaveToArchive(Long.MAX_VALUE, progress);
         } finally {
             progress.clear();
         }
