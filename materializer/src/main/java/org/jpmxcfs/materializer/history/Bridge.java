@@ -82,16 +82,55 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
     public static boolean isTornBefore(EntrySource entries, long index) throws JournalException {
         TearSearch search = new TearSearch();
         try (JournalReader reader = entries.reader(index - 1)) {
+            Entry before = reader.next();
+            search.previous = before;
             for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
                 if (search.findsTearWith(entry)) {
                     return true;
                 }
-                if (entry.index() >= index && !search.isUndecided()) {
-                    break;
+                if (!search.isUndecided()) {
+                    return isRow(before)
+                            && interrupts(entry, before)
+                            && endsInBridge(entries, index - 1);
                 }
             }
         }
         return false;
+    }
+
+    /** Whether the rows up to an entry are those of a bridge. A reader cannot go backwards. */
+    private static boolean endsInBridge(EntrySource entries, long last) throws JournalException {
+        Entry beforeRows = null;
+        long first = last;
+        for (long count = 1; beforeRows == null && first > entries.firstIndex(); count *= 2) {
+            first = Math.max(entries.firstIndex(), last - count);
+            try (JournalReader reader = entries.reader(first)) {
+                for (long index = first; index < last; index++) {
+                    Entry entry = reader.next();
+                    beforeRows = isRow(entry) ? beforeRows : entry;
+                }
+            }
+        }
+        return beforeRows != null && isBeginning(beforeRows);
+    }
+
+    /** Whether an entry begins the transfer of a bridge. */
+    private static boolean isBeginning(Entry entry) {
+        return entry.mutation() instanceof Transfer.Begun begun && isBegunBy(begun);
+    }
+
+    private static boolean isRow(Entry entry) {
+        return entry.mutation() instanceof Transfer.Row
+                || entry.mutation() instanceof Transfer.Dropped;
+    }
+
+    private static boolean maySubstitute(Entry entry) {
+        return isPadding(entry) || (entry.origin() == 0 && entry.mutation() instanceof Transfer);
+    }
+
+    /** A bridge has the time of its end. A later entry follows a truncation instead. */
+    private static boolean interrupts(Entry entry, Entry before) {
+        return !maySubstitute(entry) && entry.timeMillis() <= before.timeMillis();
     }
 
     /** The failure of a replay that has found a tear. */
@@ -110,6 +149,7 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
     static final class TearSearch {
         private Entry previous; // null before the first
         private boolean lacksBeginning; // the parts of a transfer up to the previous entry
+        private boolean isInTransfer; // of a bridge, before the present entry
 
         boolean findsTearWith(Entry entry) {
             Entry before = previous;
@@ -117,24 +157,22 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
             if (before == null) {
                 return false;
             }
+            isInTransfer = isBeginning(before) || (isInTransfer && isRow(before));
             if (!maySubstitute(entry)) {
                 lacksBeginning = false;
-                // A bridge has the time of its end. A later entry follows a truncation instead.
-                return isUnfinished(before) && entry.timeMillis() <= before.timeMillis();
+                return (isInTransfer || isUnfinished(before)) && interrupts(entry, before);
             }
             if (entry.requestId() == CONTINUED) {
                 return !maySubstitute(before);
             }
-            // Of an earlier release's bridge, only rows without a beginning are certain.
+            // Of the end of an earlier release's bridge, only rows without a beginning are certain.
+            // Any other end is also a whole bridge.
             if (entry.mutation() instanceof Transfer.Committed commit) {
                 boolean isTorn = lacksBeginning && RemovedContent.isAll(commit.digest());
                 lacksBeginning = false;
                 return isTorn;
             }
-            lacksBeginning =
-                    (entry.mutation() instanceof Transfer.Row
-                                    || entry.mutation() instanceof Transfer.Dropped)
-                            && (lacksBeginning || !maySubstitute(before));
+            lacksBeginning = isRow(entry) && (lacksBeginning || !maySubstitute(before));
             return false;
         }
 
@@ -142,14 +180,8 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
             return lacksBeginning;
         }
 
-        private static boolean maySubstitute(Entry entry) {
-            return isPadding(entry)
-                    || (entry.origin() == 0 && entry.mutation() instanceof Transfer);
-        }
-
         private static boolean isUnfinished(Entry entry) {
             return isPadding(entry)
-                    || (entry.mutation() instanceof Transfer.Begun begun && isBegunBy(begun))
                     || (entry.requestId() == CONTINUED
                             && !(entry.mutation() instanceof Transfer.Committed));
         }

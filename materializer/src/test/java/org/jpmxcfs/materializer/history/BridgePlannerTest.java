@@ -115,7 +115,17 @@ class BridgePlannerTest {
         Bridge bridge = bridges.get(0);
         List<Entry> whole = bridged(entries, bridges);
         List<Entry> unmarked = new ArrayList<>(whole); // as earlier releases have written it
-        bridge.ending().forEach(part -> unmarked.set((int) part.index() - 1, part));
+        unmarked.replaceAll(
+                entry ->
+                        entry.requestId() < 0
+                                ? new Entry(
+                                        entry.index(),
+                                        entry.term(),
+                                        0,
+                                        0,
+                                        entry.timeMillis(),
+                                        entry.mutation())
+                                : entry);
 
         for (int index = 2; index <= entries.size(); index++) {
             assertFalse(isTorn(whole, whole, index) || isTorn(unmarked, unmarked, index));
@@ -126,15 +136,23 @@ class BridgePlannerTest {
                         isTorn(entries, unmarked, index)
                                 || !(whole.get(index - 1).mutation() instanceof Transfer.Row));
             }
+            if (isInside && !(entries.get(index - 1).mutation() instanceof Transfer)) {
+                assertTrue(isTorn(whole, entries, index), "the end is put back");
+                assertTrue(isTorn(unmarked, entries, index), "the end is put back at " + index);
+            }
         }
-        assertTrue(isTorn(whole, entries, (int) bridge.firstIndex() + 1), "the end is put back");
     }
 
     private static boolean isTorn(List<Entry> before, List<Entry> from, int index)
             throws IOException {
         List<Entry> mixed = new ArrayList<>(before.subList(0, index - 1));
         mixed.addAll(from.subList(index - 1, from.size()));
-        return Bridge.isTornBefore(new ListedEntries(mixed, List.of()), index);
+        boolean isTorn = Bridge.isTornBefore(new ListedEntries(mixed, List.of()), index);
+        assertEquals(
+                isTorn,
+                mixed.stream().anyMatch(new Bridge.TearSearch()::findsTearWith),
+                "a replay agrees with the check");
+        return isTorn;
     }
 
     /** Returns how many readable entries were replaced for each range. */
