@@ -17,14 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
-import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -298,25 +296,11 @@ final class NodeLife {
         flush();
         History limits = new History(Duration.ofMinutes(random.nextInt(1, 6)), 1 << 30);
         try (Archive archive = StoredNode.archiveOf(data, node.journal(), node.materializer());
-                Retention retention =
-                        new Retention(
-                                limits,
-                                node.journal(),
-                                node.materializer(),
-                                archive,
-                                data,
-                                clock,
-                                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
-                                new JournalPeers(this::releaseBefore, index -> true))) {
+                Retention retention = node.retention(limits, archive, clock, node.peers())) {
             nowMillis.addAndGet(limits.steadyTime().toMillis());
             retention.drop();
         }
         steps.add("retain from " + node.journal().firstIndex());
-    }
-
-    private long releaseBefore(long index) {
-        node.marks().ifPresent(marks -> MemberMarks.releaseBefore(marks, index));
-        return index;
     }
 
     private void backUp(long databaseIndex) throws IOException {

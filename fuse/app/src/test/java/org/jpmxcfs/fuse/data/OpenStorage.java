@@ -7,20 +7,26 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.retention.JournalPeers;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.raft.node.MarkFile;
+import org.jpmxcfs.transport.raft.node.MemberMarks;
 
 /**
  * Journal and database of a node of any role, opened as a start does.
  *
  * @param marks present on a Raft member
  */
-record OpenStorage(Recovery.Opened opened, Optional<MarkFile> marks) implements Closeable {
+record OpenStorage(DataDirectory data, Recovery.Opened opened, Optional<MarkFile> marks)
+        implements Closeable {
     /** Small segments, and no flush unless a test asks for it. */
     private static final StorageSettings SETTINGS =
             new StorageSettings(
@@ -37,6 +43,7 @@ record OpenStorage(Recovery.Opened opened, Optional<MarkFile> marks) implements 
                         : Optional.empty();
         OpenStorage node =
                 new OpenStorage(
+                        data,
                         new Recovery(data, SETTINGS, BootId.read(), clock, notices).open(marks),
                         marks);
         try {
@@ -70,6 +77,30 @@ record OpenStorage(Recovery.Opened opened, Optional<MarkFile> marks) implements 
 
     Tree tree() {
         return materializer().tree();
+    }
+
+    /** Its retention on a simulated clock, whose thread is not started. */
+    Retention retention(History limits, Archive archive, InstantSource clock, JournalPeers peers) {
+        return new Retention(
+                limits,
+                journal(),
+                materializer(),
+                archive,
+                data,
+                clock,
+                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
+                peers);
+    }
+
+    /** Other members that need no entry, so that the mark moves at once. */
+    JournalPeers peers() {
+        return new JournalPeers(this::releaseBefore, index -> releaseBefore(index + 1) > 0);
+    }
+
+    private long releaseBefore(long index) {
+        marks.filter(file -> file.mark().index() < index - 1)
+                .ifPresent(file -> MemberMarks.releaseBefore(file, index));
+        return index;
     }
 
     /** Lets a member apply the end of its journal, as when a leader has confirmed it. */

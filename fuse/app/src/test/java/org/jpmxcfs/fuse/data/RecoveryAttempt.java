@@ -20,10 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.cli.CommandRun;
@@ -31,7 +29,6 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.past.StoredHistory;
-import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.model.Entry;
@@ -177,16 +174,7 @@ final class RecoveryAttempt {
         }
         try (node;
                 Archive archive = StoredNode.archiveOf(data, node.journal(), node.materializer());
-                Retention retention =
-                        new Retention(
-                                limits,
-                                node.journal(),
-                                node.materializer(),
-                                archive,
-                                data,
-                                clock,
-                                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
-                                peersOf(node))) {
+                Retention retention = node.retention(limits, archive, clock, node.peers())) {
             node.catchUp();
             node.materializer().flush();
             node.journal().sync(node.journal().lastIndex());
@@ -202,17 +190,6 @@ final class RecoveryAttempt {
                                     retention.loss(),
                                     archive.trouble()));
         }
-    }
-
-    private static JournalPeers peersOf(OpenStorage node) {
-        LongUnaryOperator release =
-                index -> {
-                    node.marks()
-                            .filter(marks -> marks.mark().index() < index - 1)
-                            .ifPresent(marks -> MemberMarks.releaseBefore(marks, index));
-                    return index;
-                };
-        return new JournalPeers(release, index -> release.applyAsLong(index + 1) > 0);
     }
 
     /**
