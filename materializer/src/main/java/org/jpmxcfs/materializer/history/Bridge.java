@@ -76,6 +76,18 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
         return entry.origin() == 0 && entry.mutation() instanceof Mutation.VerificationAsked;
     }
 
+    /** Whether an entry is known to belong to the same bridge as the entry before it. */
+    static boolean continuesAt(EntrySource entries, long index) throws JournalException {
+        try {
+            return entries.entry(index, null).requestId() == CONTINUED;
+        } catch (JournalException e) {
+            if (e.reason() != JournalException.Reason.DAMAGED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     // --- half a bridge ---
 
     /** Whether a bridge is torn between an entry and the one before it; see {@link TearSearch}. */

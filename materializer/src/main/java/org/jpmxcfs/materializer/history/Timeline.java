@@ -524,10 +524,13 @@ public final class Timeline implements AutoCloseable {
      */
     public void requireKnown(long index) throws IOException {
         requireHeld(index);
-        OptionalLong end =
-                index == baseIndex() || index == baseIndex || index == lastIndex
-                        ? OptionalLong.empty()
-                        : (isArchived(index) ? archive : this).endOfGapWith(index);
+        OptionalLong end = OptionalLong.empty();
+        if (index < lastIndex && index == baseIndex) {
+            // The base's own entry may be gone.
+            end = Bridge.continuesAt(entries, index + 1) ? endOfGapWith(index + 1) : end;
+        } else if (index < lastIndex && index != baseIndex()) {
+            end = (isArchived(index) ? archive : this).endOfGapWith(index);
+        }
         if (end.isPresent()) {
             throw new UserException(
                     "the history has a gap there, which ends at entry %d; 'jpmxcfs history' shows the changes before and after it"
