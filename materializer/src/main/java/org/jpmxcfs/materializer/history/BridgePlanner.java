@@ -129,6 +129,9 @@ public final class BridgePlanner {
             try {
                 return planner.planFrom(baseFile, null);
             } catch (StoreException | UserException | UncheckedIOException e) {
+                if (e instanceof StoreException store && StoreException.mayPass(store)) {
+                    throw store;
+                }
                 LOG.debug("{} does not lead to {}", baseFile, database, e);
                 return Optional.empty();
             }

@@ -86,6 +86,7 @@ final class RecoveryAttempt {
     private final DataDirectory data;
     private final NodeLife life;
     private final Consumer<String> transcript;
+    private final AtomicLong nowMillis = new AtomicLong(); // of a running node
 
     RecoveryAttempt(Path copy, NodeLife life, Consumer<String> transcript) throws IOException {
         this.data = new DataDirectory(copy);
@@ -154,6 +155,14 @@ final class RecoveryAttempt {
         }
     }
 
+    Instant now() {
+        return Instant.ofEpochMilli(nowMillis.get());
+    }
+
+    void pause(Duration time) {
+        nowMillis.addAndGet(time.toMillis());
+    }
+
     /** What the daemon of a running node does. */
     @FunctionalInterface
     interface Work {
@@ -162,8 +171,8 @@ final class RecoveryAttempt {
 
     /** Starts the node for some work, with an age limit; does nothing if the start is refused. */
     void whileRunning(Duration ageMax, Work work) throws IOException {
-        AtomicLong nowMillis = new AtomicLong(life.nowMillis());
-        InstantSource clock = () -> Instant.ofEpochMilli(nowMillis.get());
+        nowMillis.set(life.nowMillis());
+        InstantSource clock = this::now;
         History limits = new History(ageMax, 1 << 30);
         OpenStorage node;
         try {
@@ -181,7 +190,7 @@ final class RecoveryAttempt {
             if (node.marks().isPresent() && !node.marks().get().isNewcomer()) {
                 MemberMarks.saveOutline(node.marks().get(), node.journal().lastIndex());
             }
-            nowMillis.addAndGet(limits.steadyTime().toMillis());
+            pause(limits.steadyTime());
             work.run(node, archive, retention);
             transcript.accept(
                     "health: %s %s %s"

@@ -1,30 +1,41 @@
 package org.jpmxcfs.fuse.data;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.data.NodeLife.Role;
 import org.jpmxcfs.fuse.data.RandomDamage.Action;
 import org.jpmxcfs.fuse.data.RandomDamage.Target;
 import org.jpmxcfs.fuse.data.RecoveryAttempt.Start;
+import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.RottenDisk;
+import org.jpmxcfs.log.chronicle.JournalFiles;
+import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.transport.raft.node.MarkFile;
+import org.jpmxcfs.transport.raft.node.MemberMarks;
 
 /**
  * One seed: a life, its damage, and the judgement of each {@link RecoveryProperty} that applies.
@@ -37,6 +48,7 @@ final class RecoveryCase {
     private static final Pattern LOSS = Pattern.compile("(?i)entries (\\d+) to (\\d+) are lost");
 
     private static final Duration UNLIMITED = Duration.ofDays(10_000);
+    private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
     private final Path directory;
     private final Path damaged;
@@ -91,6 +103,16 @@ final class RecoveryCase {
     /** The same for damage in the past, and a random order of what may follow it. */
     Map<RecoveryProperty, Boolean> runRepairs() {
         return resultsOf(this::repairInAnyOrder);
+    }
+
+    /** The same for a live repair during which the disk fails. */
+    Map<RecoveryProperty, Boolean> runFailingRepair() {
+        return resultsOf(this::repairOnFailingDisk);
+    }
+
+    /** The same for a live repair while a member installs a snapshot; other roles have none. */
+    Map<RecoveryProperty, Boolean> runSnapshot() {
+        return life.role() == Role.MEMBER ? resultsOf(this::repairDuringSnapshot) : Map.of();
     }
 
     private void damageAndRecover() throws IOException {
@@ -473,17 +495,9 @@ final class RecoveryCase {
             return;
         }
         RecoveryAttempt node = new RecoveryAttempt(damaged, life, transcript::add);
-        boolean isArchived = random.nextBoolean();
-        node.whileRunning(
-                UNLIMITED,
-                (open, archive, retention) -> {
-                    while (isArchived && archive.advance(() -> false)) {
-                        transcript.add("archived up to " + archive.lastIndex());
-                    }
-                });
+        boolean isArchived = archiveAtRandom(node);
         Map<Long, List<TreeImage>> before = node.answers();
-        List<String> segments = Target.SEGMENT.in(damaged);
-        String segment = segments.get(random.nextInt(segments.size() - 1));
+        String segment = anyEndedSegment();
         Path intact =
                 DirectoryCopy.EXACT.copy(damaged.resolve(segment), directory.resolve("intact"));
         if (random.nextBoolean()) {
@@ -520,6 +534,24 @@ final class RecoveryCase {
         if (isArchived && !hasDeleted && life.role() != Role.MEMBER) {
             judgeArchive(node, before);
         }
+    }
+
+    /** Runs the node, and returns whether it has archived its entries. */
+    private boolean archiveAtRandom(RecoveryAttempt node) throws IOException {
+        boolean isArchived = random.nextBoolean();
+        node.whileRunning(
+                UNLIMITED,
+                (open, archive, retention) -> {
+                    while (isArchived && archive.advance(() -> false)) {
+                        transcript.add("archived up to " + archive.lastIndex());
+                    }
+                });
+        return isArchived;
+    }
+
+    private String anyEndedSegment() throws IOException {
+        List<String> segments = Target.SEGMENT.in(damaged);
+        return segments.get(random.nextInt(segments.size() - 1));
     }
 
     private void repairLive(Retention retention) {
@@ -587,6 +619,163 @@ final class RecoveryCase {
                     start.text().matches(".*(recorded as entries|new journal|no journal).*");
             answers.keySet().removeIf(entry -> entry > index || isRenumbered);
             judgeAnswers(answers);
+        }
+    }
+
+    // --- a live repair that is disturbed --------------------------------------------------------
+
+    /** The same damage is repaired twice: undisturbed, and with a failure and a second attempt. */
+    private void repairOnFailingDisk() throws IOException {
+        life.live(origins, random.nextInt(4, 12));
+        DirectoryCopy.EXACT.copy(life.data().path(), damaged);
+        DataDirectory data = new DataDirectory(damaged);
+        RecoveryAttempt node = new RecoveryAttempt(damaged, life, transcript::add);
+        archiveAtRandom(node);
+        node.run("history", "-n1"); // builds the view
+        String segment = anyEndedSegment();
+        Path intact = DirectoryCopy.EXACT.copy(damaged, directory.resolve("intact"));
+        Path spoiled = directory.resolve("spoiled");
+        DiskFailure failure = anyOf(List.of(DiskFailure.values()));
+        List<DiskFailure.Call> calls = new ArrayList<>();
+        node.whileRunning(
+                UNLIMITED,
+                (open, archive, retention) -> {
+                    damage.spoilSegment(segment);
+                    DirectoryCopy.EXACT.copy(damaged.resolve(segment), spoiled);
+                    data.markDamage();
+                    calls.addAll(failure.callsOf(retention::repairJournal, damaged));
+                });
+        if (calls.isEmpty()) {
+            return;
+        }
+        Map<Long, List<TreeImage>> answers = node.answers();
+        String listed = node.run("history", "-n999");
+        Optional<String> loss = reportedLoss();
+
+        AtomicBoolean isHalfDone = new AtomicBoolean();
+        FileTree.delete(damaged);
+        DirectoryCopy.EXACT.copy(intact, damaged);
+        node.whileRunning(
+                UNLIMITED,
+                (open, archive, retention) -> {
+                    putBack(spoiled, segment);
+                    data.markDamage();
+                    failure
+                            .inject(retention::repairJournal, damaged, calls, anyIndexIn(calls))
+                            .stream()
+                            .limit(3)
+                            .forEach(transcript::add);
+                    transcript.add("after the failure: " + retention.loss());
+                    judgeAnswers(node.answers());
+                    judgeRebuild();
+                    isHalfDone.set(
+                            !JournalFiles.keptIn(data.journal()).isEmpty()
+                                    && !node.run("journal", "verify").contains("intact"));
+                    node.pause(RETRY_AFTER);
+                    retention.repairJournal();
+                });
+        if (isHalfDone.get()) { // the second bridge may be longer, or have to wait for room
+            judgeAnswers(node.answers());
+        } else {
+            expect(
+                    RecoveryProperty.FAILED_REPAIR_COSTS_NOTHING,
+                    node.answers().equals(answers) && node.run("history", "-n999").equals(listed));
+        }
+        expect(
+                RecoveryProperty.FAILED_REPAIR_IS_REPORTED,
+                reportedLoss().equals(loss)
+                        || reportedLoss().filter(text -> text.contains("has a gap")).isPresent()
+                        || (isHalfDone.get() && Files.exists(data.damageMark())));
+    }
+
+    /** Each kind of call on each file is equally likely, since few of them make up most calls. */
+    private int anyIndexIn(List<DiskFailure.Call> calls) {
+        DiskFailure.Call chosen = anyOf(calls.stream().distinct().toList());
+        return anyOf(
+                IntStream.range(0, calls.size())
+                        .filter(i -> calls.get(i).equals(chosen))
+                        .boxed()
+                        .toList());
+    }
+
+    private <T> T anyOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private Optional<String> reportedLoss() {
+        return LossNote.in(new DataDirectory(damaged))
+                .warning()
+                .map(text -> text.replaceFirst(".*repaired; (.*), and the rewritten.*", "$1"));
+    }
+
+    /** An early backup stands for a member that lags, and the end of the life for its leader. */
+    private void repairDuringSnapshot() throws IOException {
+        life.live(origins, random.nextInt(8, 16));
+        NodeLife.Backup lagging = life.backups().get(0);
+        if (lagging.lastIndex() == life.lastIndex()) {
+            return;
+        }
+        DirectoryCopy.EXACT.copy(lagging.path(), damaged);
+        RecoveryAttempt node = new RecoveryAttempt(damaged, life, transcript::add);
+        archiveAtRandom(node);
+        String segment = anyEndedSegment();
+        node.whileRunning(
+                UNLIMITED,
+                (open, archive, retention) -> {
+                    Deque<Story> steps = stepsOfSnapshot(open, archive);
+                    damage.spoilSegment(segment);
+                    run(steps, random.nextBoolean() ? 0 : random.nextInt(steps.size() + 1));
+                    // A repair asks its peers between its plan and its first change.
+                    JournalPeers peers =
+                            new JournalPeers(
+                                    open.peers().keptFrom(),
+                                    index -> {
+                                        run(steps, random.nextInt(steps.size() + 1));
+                                        return open.peers().withholdUpTo().test(index);
+                                    });
+                    try (Retention disturbed =
+                            open.retention(
+                                    new History(UNLIMITED, 1 << 30), archive, node::now, peers)) {
+                        repairLive(disturbed);
+                        transcript.add("after the first attempt: " + disturbed.loss());
+                        run(steps, steps.size());
+                        node.pause(RETRY_AFTER);
+                        disturbed.repairJournal();
+                        transcript.add("after the second attempt: " + disturbed.loss());
+                        archive.advance(() -> false);
+                        expect(
+                                RecoveryProperty.REPAIR_KEEPS_A_SNAPSHOT,
+                                disturbed.loss().isEmpty() && archive.trouble().isEmpty());
+                    }
+                });
+        judgeAnswers(node.answers());
+        judgeRebuild();
+        expect(RecoveryProperty.REPAIR_KEEPS_A_SNAPSHOT, isNewest(node.start()));
+    }
+
+    /** What a member does with a snapshot of the newest tree. */
+    private Deque<Story> stepsOfSnapshot(OpenStorage member, Archive archive) throws IOException {
+        Path snapshot = damaged.resolve("snapshot");
+        new RecoveryAttempt(life.data().path(), life, transcript::add)
+                .whileRunning(
+                        UNLIMITED,
+                        (leader, itsArchive, retention) -> leader.materializer().copyTo(snapshot));
+        MarkFile marks = member.marks().orElseThrow();
+        member.materializer().beforeInstall(archive.filling()::catchUp);
+        return new ArrayDeque<>(
+                List.of(
+                        () -> {
+                            MemberMarks.beginInstall(marks, life.lastIndex());
+                            member.materializer().install(snapshot, life.lastIndex());
+                        },
+                        () -> member.materializer().copyTo(member.data().base()),
+                        () -> marks.settle(member.journal(), life.lastIndex())));
+    }
+
+    private void run(Deque<Story> steps, int count) {
+        transcript.add("steps of the snapshot: " + count);
+        for (int i = 0; i < count; i++) {
+            assertDoesNotThrow(steps.remove()::run);
         }
     }
 }

@@ -67,14 +67,36 @@ class RecoveryPropertyTest {
                 RecoveryCase::runRepairs);
     }
 
-    /** The archive has replaced changes; a lost file is overwritten; half a bridge is put back. */
+    /**
+     * The archive has replaced changes; a lost file is overwritten; half a bridge is put back;
+     * retention moves the base into a bridge.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {13, 15, 41})
+    @ValueSource(longs = {13, 15, 41, 10_119})
     void shouldAnswerRightAfterTheRepairsThatOnceFailed(long seed) throws IOException {
         NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
         RecoveryCase node = new RecoveryCase(seed, temp.resolve("case"), origins);
 
         assertFalse(node.runRepairs().containsValue(false), node::transcript);
+    }
+
+    @Test
+    @NeedsRoot
+    void shouldRepairLiveOnceTheDiskWorksAgain() throws IOException {
+        DiskFailure.requireTracing();
+
+        judgeSeeds(
+                Integer.getInteger("recovery.seeds", 6),
+                Optional.empty(),
+                RecoveryCase::runFailingRepair);
+    }
+
+    @Test
+    void shouldRepairLiveDuringASnapshot() throws IOException {
+        judgeSeeds(
+                Integer.getInteger("recovery.seeds", 12),
+                Optional.empty(),
+                RecoveryCase::runSnapshot);
     }
 
     /** On btrfs, the journal also has the appender of ZFS. */

@@ -36,25 +36,27 @@ public final class LossNote {
                         .formatted(now.atZone(ZoneId.systemDefault()), loss));
     }
 
-    /** Records and logs a loss that a running daemon has found. */
-    public static void report(DataDirectory data, String loss, Instant now) {
+    /** Records and logs a loss that a running daemon has found; false if it is only logged. */
+    public static boolean report(DataDirectory data, String loss, Instant now) {
         LOG.warn(loss);
-        append(
+        return append(
                 data,
                 "%s (found on %tF %<tT)%n".formatted(loss, now.atZone(ZoneId.systemDefault())));
     }
 
     /** A failure must not prevent the start. */
-    private static void append(DataDirectory data, String line) {
+    private static boolean append(DataDirectory data, String line) {
         try {
             Files.writeString(
                     data.lossNote(), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             DurableFiles.sync(data.lossNote());
+            return true;
         } catch (IOException e) {
             LOG.warn(
                     "cannot save the warning about a loss in {}: {}",
                     data.lossNote(),
                     FailureText.of(e));
+            return false;
         }
     }
 

@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -62,6 +64,7 @@ final class LiveRepair {
     private long nextAttemptNanos;
     private volatile boolean mayHaveBridge; // whose changes the archive has
     private volatile String obstacle = "";
+    private Rewrite rewrite; // null unless segments may have changed without a final report
 
     LiveRepair(
             DataDirectory data,
@@ -116,6 +119,9 @@ final class LiveRepair {
         try {
             if (Files.exists(data.damageMark())) {
                 repair(shouldStop);
+                if (rewrite != null) {
+                    finish(shouldStop);
+                }
                 Files.deleteIfExists(data.damageMark());
             }
             if (mayHaveBridge) {
@@ -148,7 +154,7 @@ final class LiveRepair {
                         firstIndex - 1,
                         index -> progress.advance(index, journal.lastIndex()));
         List<Gap> gaps = found.gaps();
-        if (gaps.isEmpty() && found.unusable().isEmpty()) {
+        if (gaps.isEmpty()) {
             return;
         }
         requireAllSegments(found);
@@ -159,52 +165,53 @@ final class LiveRepair {
         if (!replaced.isEmpty()) {
             withholdUpTo(replaced.get(replaced.size() - 1).last());
         }
-        List<Path> kept = new ArrayList<>();
+
         materializer.baseLock().lock();
         try {
             journal.repairEnded(
                     () -> {
                         if (journal.firstIndex() != firstIndex) {
-                            throw new IOException("old entries were deleted meanwhile");
+                            throw new StoppedException(); // old entries were deleted meanwhile
                         }
                         indexing.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
-                        kept.addAll(
-                                files.fill(
-                                        gaps,
-                                        replaced,
-                                        Bridge.substitutes(bridges),
-                                        clock.instant()));
+                        if (rewrite == null) {
+                            rewrite = new Rewrite();
+                        }
+                        rewrite.add(gaps, bridges);
+                        files.fill(gaps, replaced, Bridge.substitutes(bridges), clock.instant());
                     });
         } finally {
             materializer.baseLock().unlock();
         }
-        if (!bridges.isEmpty()) {
-            DerivedDatabase.discard(data.view()); // it may have changes that a bridge has replaced
-        }
-        mayHaveBridge |= !bridges.isEmpty();
-        long archivedIndex = 0;
-        try {
-            archivedIndex = mayHaveBridge ? leaveToArchive(shouldStop) : 0;
-        } finally {
-            LossNote.report(data, describe(gaps, bridges, archivedIndex, kept), clock.instant());
-            data.noteFindings(List.of());
-        }
     }
 
+    /** Does what follows the rewriting of segments. After a failure, it is repeated. */
+    private void finish(BooleanSupplier shouldStop) throws IOException {
+        try {
+            if (!rewrite.bridges.isEmpty()) {
+                mayHaveBridge = true;
+                DerivedDatabase.discard(data.view()); // it may have replaced changes
+                rewrite.archivedIndex = Math.max(rewrite.archivedIndex, leaveToArchive(shouldStop));
+            }
+        } finally {
+            rewrite.report(); // the daemon may be stopping
+        }
+        rewrite = null;
+    }
+
+    /** An unusable file without a gap has no valid entry, like those from before a snapshot. */
     private static void requireAllSegments(JournalInventory found) throws IOException {
-        Optional<String> fault =
-                found.unusable().stream()
-                        .map(file -> file + " cannot be used")
-                        .findFirst()
-                        .or(
-                                () ->
-                                        found.gaps().stream()
-                                                .filter(gap -> gap.kind() == Damage.Kind.MISSING)
-                                                .map(Gap::sentence)
-                                                .findFirst());
-        if (fault.isPresent()) {
-            throw new IOException(
-                    fault.get() + "; put the file back from a backup, or restart the daemon");
+        for (Gap gap : found.gaps()) {
+            if (gap.kind() == Damage.Kind.MISSING) {
+                String fault =
+                        found.unusable().stream()
+                                .filter(file -> file.compareTo(gap.file()) < 0)
+                                .max(Comparator.naturalOrder())
+                                .map(file -> file + " cannot be used")
+                                .orElseGet(gap::sentence);
+                throw new IOException(
+                        fault + "; put the file back from a backup, or restart the daemon");
+            }
         }
     }
 
@@ -254,6 +261,9 @@ final class LiveRepair {
         Path database = data.rebuilt();
         try {
             long lastIndex = materializer.copyTo(database);
+            if (lastIndex > journal.lastIndex()) {
+                throw new StoppedException(); // a snapshot is about to replace the journal
+            }
             // No replay can begin inside a bridge, so the stored database must be past them all.
             materializer.store().sync();
             return BridgePlanner.plan(
@@ -280,25 +290,55 @@ final class LiveRepair {
         }
     }
 
-    private static String describe(
-            List<Gap> gaps, List<Bridge> bridges, long archivedIndex, List<Path> kept) {
-        String lost =
-                bridges.stream()
-                        .filter(bridge -> bridge.isLoss() && bridge.lastIndex() > archivedIndex)
-                        .map(bridge -> bridge.entries().text())
-                        .collect(Collectors.joining(" and "));
-        String files =
-                gaps.stream()
-                        .map(gap -> gap.file().toString())
-                        .distinct()
-                        .collect(Collectors.joining(", "));
-        return "there was damage in %s, which has been repaired; %s, and the rewritten files are backed up as %s"
-                .formatted(
-                        files,
-                        lost.isEmpty() ? "no change is lost" : "the history has a gap at " + lost,
-                        kept.stream()
-                                .map(file -> file.getFileName().toString())
-                                .sorted()
-                                .collect(Collectors.joining(", ")));
+    /** What the attempts at one repair have replaced. A later one no longer finds that damage. */
+    private final class Rewrite {
+        private final List<Path> keptBefore;
+        private final Set<String> damagedFiles = new TreeSet<>();
+        private final List<Bridge> bridges = new ArrayList<>();
+        private long archivedIndex; // up to which the archive serves the history
+        private String reported = "";
+
+        Rewrite() throws IOException {
+            keptBefore = JournalFiles.keptIn(data.journal());
+        }
+
+        void add(List<Gap> gaps, List<Bridge> planned) {
+            gaps.forEach(gap -> damagedFiles.add(gap.file().toString()));
+            // Segments are rewritten newest first, so only later bridges can be complete.
+            planned.forEach(
+                    bridge -> bridges.removeIf(old -> old.lastIndex() <= bridge.lastIndex()));
+            bridges.addAll(0, planned);
+        }
+
+        void report() throws IOException {
+            String kept =
+                    JournalFiles.keptIn(data.journal()).stream()
+                            .filter(file -> !keptBefore.contains(file))
+                            .map(file -> file.getFileName().toString())
+                            .sorted()
+                            .collect(Collectors.joining(", "));
+            String lost =
+                    bridges.stream()
+                            .filter(bridge -> bridge.isLoss() && bridge.lastIndex() > archivedIndex)
+                            .map(bridge -> bridge.entries().text())
+                            .collect(Collectors.joining(" and "));
+            String text =
+                    "there was damage in %s, which has been repaired; %s, and the rewritten files are backed up as %s"
+                            .formatted(
+                                    String.join(", ", damagedFiles),
+                                    lost.isEmpty()
+                                            ? "no change is lost"
+                                            : "the history has a gap at " + lost,
+                                    kept);
+            // Without a copy, the file was put back before an attempt could change it.
+            if (!kept.isEmpty() && !text.equals(reported)) {
+                if (!LossNote.report(data, text, clock.instant())) {
+                    throw new IOException(
+                            "the report cannot be saved in " + data + "; check the disk");
+                }
+                reported = text;
+            }
+            data.noteFindings(List.of());
+        }
     }
 }

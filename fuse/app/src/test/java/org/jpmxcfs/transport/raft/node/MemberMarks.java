@@ -35,4 +35,9 @@ public final class MemberMarks {
             throw new UncheckedIOException(e);
         }
     }
+
+    /** Records that a snapshot is about to replace the tree; {@link MarkFile#settle} ends that. */
+    public static void beginInstall(MarkFile marks, long index) throws IOException {
+        marks.beginInstall(new SnapshotMetadata(index, TERM, marks.mark().members()));
+    }
 }
