@@ -1,9 +1,11 @@
 package org.jpmxcfs.fuse.audit;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -15,22 +17,30 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.git.ExportScope;
 import org.jpmxcfs.fuse.history.git.FastExport;
 import org.jpmxcfs.fuse.history.git.GitStream;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.retention.JournalPeers;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.log.TestSeed;
@@ -78,6 +88,13 @@ class ArchiveEqualityTest {
         return TestSeed.random().longs(Integer.getInteger("archive.histories", 2));
     }
 
+    /** With the first seed, the row of a guest takes the place of the password. */
+    static LongStream overlaps() {
+        return LongStream.concat(
+                LongStream.of(-4_722_652_817_683_412_901L),
+                TestSeed.random().longs(Integer.getInteger("archive.damages", 3)));
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldAnswerAsWithTheWholeJournal(long seed) throws IOException {
@@ -117,6 +134,94 @@ class ArchiveEqualityTest {
     void shouldLoseOnlyWhatABadBlockHasHit() throws IOException {
         try (RottenDisk disk = RottenDisk.in(directory)) {
             checkDamage(disk.path(), Optional.of(disk));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("overlaps")
+    void shouldRedactOnlyThePasswordDuringARepair(long seed) throws IOException {
+        random = new Random(seed);
+        try (BusyCluster node = new BusyCluster(directory, seed, BusyCluster.start())) {
+            // given a request for a password in the second segment, among edits of guests
+            node.node().journal.endSegment();
+            node.editGuest();
+            node.editGuest();
+            String password = node.usePassword();
+            node.editGuest();
+            IntStream.range(0, 5).forEach(round -> node.runHa());
+            Redaction request = node.search(password, random.nextBoolean() ? "n1" : "n2");
+            node.node().journal.endSegment();
+            node.request(request);
+            if (random.nextBoolean()) {
+                node.node().archiveAll();
+            }
+
+            // when
+            if (random.nextBoolean()) {
+                redactWithinRepair(node, password);
+            } else {
+                repairWithinRedaction(node, password, request);
+            }
+            node.carryOutRedactions();
+
+            // then
+            assertEquals(List.of(), DamagedHistory.holdersOf(password, node.data()));
+            assertEquals(0, CommandRun.on(node.data(), "journal", "verify").status());
+            try (OpenPast past = OpenPast.of(node.data());
+                    PastState replayed = past.at(node.node().lastIndex(), ProgressListener.NONE)) {
+                assertEquals(
+                        node.servedAt(replayed.index()), BusyCluster.guestsOf(replayed.tree()));
+            }
+        }
+    }
+
+    /** A repair asks its peers between its plan and its first change. */
+    private void redactWithinRepair(BusyCluster node, String password) throws IOException {
+        damageAndRepair(
+                node,
+                password,
+                new JournalPeers(
+                        index -> index,
+                        index -> {
+                            assertThrows(IOException.class, node::carryOutRedactions, "it waits");
+                            return true;
+                        }));
+    }
+
+    /** A redaction first rests when it has read all entries, and passed the first segment. */
+    private void repairWithinRedaction(BusyCluster node, String password, Redaction request)
+            throws IOException {
+        StoredNode stored = node.node();
+        stored.journal.sync(stored.lastIndex());
+        node.trail().advance();
+        AuditChain chain = AuditChain.open(node.data().journal(), stored.journal);
+        AtomicBoolean isRepaired = new AtomicBoolean();
+        LongPredicate pace =
+                nanos -> {
+                    if (!isRepaired.getAndSet(true)) {
+                        assertDoesNotThrow(
+                                () -> damageAndRepair(node, password, JournalPeers.NONE));
+                    }
+                    return true;
+                };
+        new RedactionRun(request, Disclosure.HARMLESS::shownLength, /* isJournalDone= */ false)
+                .run(node.data(), stored.journal, stored.materializer, chain, stored.archive, pace);
+        assertTrue(isRepaired.get());
+    }
+
+    /** Damages the edits and the password, whose entry may thus become a row of a guest. */
+    private void damageAndRepair(BusyCluster node, String password, JournalPeers peers)
+            throws IOException {
+        Path segment = node.node().journal.stat().segments().get(1).file();
+        byte[] bytes = Files.readAllBytes(segment);
+        String text = text(bytes);
+        int end = text.lastIndexOf(password) + random.nextInt(-300, 600);
+        Arrays.fill(bytes, text.indexOf(".tmp."), end, (byte) '!');
+        Files.write(segment, bytes);
+        node.data().markDamage();
+        try (Retention retention = node.node().retention(peers)) {
+            retention.repairJournal();
+            assertEquals("", retention.loss());
         }
     }
 

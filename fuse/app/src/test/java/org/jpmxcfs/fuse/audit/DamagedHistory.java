@@ -495,7 +495,7 @@ final class DamagedHistory {
     }
 
     /** The files with a text, except those that the command names as out of its reach. */
-    private static List<Path> holdersOf(String text, DataDirectory data) throws IOException {
+    static List<Path> holdersOf(String text, DataDirectory data) throws IOException {
         List<Path> named = new ArrayList<>(data.keptCopies());
         named.addAll(new CheckNote(data.archive()).damagedFiles());
         List<Path> holders = new ArrayList<>();

@@ -238,9 +238,11 @@ final class RedactionRun {
 
     private Entry edit(Entry entry) {
         Entry left = ofTexts.contains(entry.index()) ? texts.from(entry) : entry;
-        return ofContents.contains(entry.index()) || redaction.isIn(entry)
-                ? RemovedContent.removeFrom(left)
-                : left;
+        // A repair may have given the index of a content to the row of another file meanwhile.
+        boolean isDigest =
+                entry.mutation() instanceof Transfer.Committed
+                        && ofContents.contains(entry.index());
+        return isDigest || redaction.isIn(entry) ? RemovedContent.removeFrom(left) : left;
     }
 
     /**

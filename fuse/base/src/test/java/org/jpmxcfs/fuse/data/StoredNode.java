@@ -178,6 +178,10 @@ public final class StoredNode implements AutoCloseable {
 
     /** Its retention, whose thread is not started. */
     public Retention retention() {
+        return retention(JournalPeers.NONE);
+    }
+
+    public Retention retention(JournalPeers peers) {
         return new Retention(
                 SETTINGS.history(),
                 journal,
@@ -186,7 +190,7 @@ public final class StoredNode implements AutoCloseable {
                 data(),
                 InstantSource.system(),
                 System::nanoTime,
-                JournalPeers.NONE);
+                peers);
     }
 
     /** Archives all entries. */
