@@ -70,12 +70,18 @@ final class BusyCluster implements AutoCloseable {
         this(directory, seed, start, /* hasOwnClock= */ false);
     }
 
-    /** A copy of a stopped node, which continues with the passwords and requests of that one. */
-    BusyCluster(Path directory, BusyCluster original) {
+    /** A stopped node. */
+    BusyCluster(Path directory) {
         this.directory = directory;
         this.random = new Random(1);
-        this.timeMillis = original.timeMillis;
         this.clock = InstantSource.system();
+        this.timeMillis = clock.millis();
+    }
+
+    /** A copy of a stopped node, which continues with the passwords and requests of that one. */
+    BusyCluster(Path directory, BusyCluster original) {
+        this(directory);
+        this.timeMillis = original.timeMillis;
         this.redactionCount = original.redactionCount;
         System.arraycopy(original.requestIds, 0, requestIds, 0, requestIds.length);
         passwords.addAll(original.passwords);

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,8 +14,10 @@ import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.view.ReleasedData;
+import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +94,52 @@ class RecordedArchiveTest {
                         .filter(change -> !kept.contains(change))
                         .map(change -> Integer.valueOf(change.split(" ", 2)[0]))
                         .toList());
+    }
+
+    /**
+     * The daemon of this sample has bridged the archived entries 11 to 17, in three segments. It
+     * was stopped before it could carry out a redaction.
+     */
+    @Test
+    @Tag("slow")
+    void shouldCompleteTheRepairAndTheRedactionOfAnEarlierRelease() throws IOException {
+        // given
+        DataDirectory data = ReleasedData.unpack("ef56f7e1", directory);
+        List<String> changes = changesIn(run("history", "-n", "99"));
+        assertEquals(9, changes.size());
+        assertTrue(StoredTexts.in(data.journal()).contains("hunter2secret"));
+        run("journal", "verify");
+
+        // when
+        try (BusyCluster node = new BusyCluster(directory)) {
+            node.open();
+            try (Retention retention = node.node().retention()) {
+                retention.repairJournal();
+            }
+            node.carryOutRedactions();
+        }
+
+        // then
+        assertEquals(changes, changesIn(run("history", "-n", "99")));
+        assertEquals("memory: 2048\nname: guest100\n", run("show", "100", "--at=bhpwvhkk"));
+        assertEquals("keyboard: fr\n", run("show", "datacenter.cfg", "--at=qwlptfxt"));
+        assertFalse(StoredTexts.in(data.journal()).contains("hunter2secret"));
+        run("journal", "verify");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldTakeTheBridgeOfAnEarlierReleaseForDamagedWithoutItsEnd() throws IOException {
+        DataDirectory data = ReleasedData.unpack("ef56f7e1", directory);
+        Path last = data.journal().resolve("20270102-1136.cq4");
+        Files.delete(Path.of(last + ".gz"));
+        Files.move(Path.of(last + ".damaged-2027-01-02T113400Z"), last);
+
+        CommandRun.assertRefused(
+                "half of a repair", CommandRun.on(data, "show", "101", "--at=qwlptfxt"));
+        run("journal", "repair");
+
+        assertEquals("memory: 3072\nname: guest101\n", run("show", "101", "--at=qwlptfxt"));
     }
 
     private static List<String> changesIn(String listing) {
