@@ -668,13 +668,17 @@ final class RecoveryCase {
                     transcript.add("after the failure: " + retention.loss());
                     judgeAnswers(node.answers());
                     judgeRebuild();
-                    isHalfDone.set(
+                    boolean hasBegun =
                             !JournalFiles.keptIn(data.journal()).isEmpty()
-                                    && !node.run("journal", "verify").contains("intact"));
+                                    || !Target.INDEX
+                                            .in(damaged)
+                                            .containsAll(Target.INDEX.in(intact));
+                    isHalfDone.set(hasBegun && !node.run("journal", "verify").contains("intact"));
                     node.pause(RETRY_AFTER);
                     retention.repairJournal();
                 });
-        if (isHalfDone.get()) { // the second bridge may be longer, or have to wait for room
+        // Without the index or the replaced entries, the second plan may need a longer bridge.
+        if (isHalfDone.get()) {
             judgeAnswers(node.answers());
         } else {
             expect(

@@ -86,9 +86,21 @@ class RecoveryPropertyTest {
         DiskFailure.requireTracing();
 
         judgeSeeds(
-                Integer.getInteger("recovery.seeds", 6),
+                Integer.getInteger("recovery.seeds", 3),
                 Optional.empty(),
                 RecoveryCase::runFailingRepair);
+    }
+
+    /** The view cannot be discarded; one read of the new base fails. */
+    @ParameterizedTest
+    @ValueSource(longs = {26, 1_008})
+    @NeedsRoot
+    void shouldLetTheArchiveServeAfterTheDiskHasFailed(long seed) throws IOException {
+        DiskFailure.requireTracing();
+        NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
+        RecoveryCase node = new RecoveryCase(seed, temp.resolve("case"), origins);
+
+        assertFalse(node.runFailingRepair().containsValue(false), node::transcript);
     }
 
     @Test

@@ -191,7 +191,10 @@ final class LiveRepair {
             if (!rewrite.bridges.isEmpty()) {
                 mayHaveBridge = true;
                 DerivedDatabase.discard(data.view()); // it may have replaced changes
-                rewrite.archivedIndex = Math.max(rewrite.archivedIndex, leaveToArchive(shouldStop));
+                // SQLite reports a single failed read as damage, so one refusal is not final.
+                for (int tries = 0; tries < 2 && rewrite.archivedIndex == 0; tries++) {
+                    rewrite.archivedIndex = leaveToArchive(shouldStop);
+                }
             }
         } finally {
             rewrite.report(); // the daemon may be stopping
