@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.data;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,13 +14,19 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.retention.Retention;
+import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.archive.WholeTree;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What commands and {@code health} say about damage in the past. */
@@ -114,6 +121,65 @@ class ReportedDamageTest {
             assertTrue(Files.exists(tree));
             assertFalse(node.archive.trouble().isEmpty());
         }
+    }
+
+    @Test
+    void shouldWarnWhenTheBaseOfTheArchiveWasDeleted() throws IOException {
+        try (StoredNode node = StoredNode.open(directory)) {
+            node.archiveAll();
+            Files.delete(data.archive().base());
+
+            node.archiveAll();
+        }
+
+        String warning = LossNote.in(data).warning().orElse("");
+        assertTrue(warning.startsWith(data.archive().base() + " was missing"), warning);
+    }
+
+    /** SQLite reports a failed read as damage, for which retention would give up the history. */
+    @Test
+    @NeedsRoot
+    void shouldKeepTheHistoryWhenOneReadOfTheBaseFails(@TempDir Path copies) throws IOException {
+        DiskFailure.requireTracing();
+        Path copy = copies.resolve("copy");
+        Path base = new DataDirectory(copy).base();
+        List<DiskFailure.Call> calls = new ArrayList<>();
+        long undisturbed =
+                baseIndexAfter(copy, drop -> calls.addAll(DiskFailure.EIO.callsOf(drop, copy)));
+        calls.removeIf(call -> !call.equals(new DiskFailure.Call("pread64", base.toString())));
+        List<String> failed = new ArrayList<>();
+
+        long reached =
+                baseIndexAfter(
+                        copy,
+                        drop ->
+                                failed.addAll(
+                                        DiskFailure.EIO.inject(
+                                                drop, copy, calls, calls.size() / 2)));
+
+        assertEquals(1, failed.size());
+        assertEquals(undisturbed, reached);
+    }
+
+    /** Lets a copy of the node drop its first three segments. */
+    private long baseIndexAfter(Path copy, ThrowingConsumer<Runnable> runner) throws IOException {
+        FileTree.delete(copy);
+        DataDirectory copied = new DataDirectory(DirectoryCopy.EXACT.copy(directory, copy));
+        AtomicReference<Instant> now =
+                new AtomicReference<>(Instant.now().plus(Duration.ofDays(2)));
+        History limits = new History(Duration.ofDays(1), 1 << 30);
+        try (OpenStorage node = OpenStorage.of(copied, now::get, notice -> {});
+                Archive archive =
+                        StoredNode.archiveOf(copied, node.journal(), node.materializer());
+                Retention retention = node.retention(limits, archive, now::get, node.peers())) {
+            now.set(now.get().plus(limits.steadyTime()));
+            assertDoesNotThrow(
+                    () -> runner.accept(() -> assertTrue(assertDoesNotThrow(retention::drop))));
+            assertTrue(
+                    DatabasePosition.indexOf(copied.base()) < node.journal().lastIndex(),
+                    "the last segment can be replayed");
+        }
+        return DatabasePosition.indexOf(copied.base());
     }
 
     /** Returns the intact bytes of the segment. */
