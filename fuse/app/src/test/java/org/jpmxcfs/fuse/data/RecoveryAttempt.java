@@ -248,7 +248,7 @@ final class RecoveryAttempt {
 
     void removeDatabase() throws IOException {
         transcript.accept("rm config.db");
-        Files.delete(data.database());
+        Files.deleteIfExists(data.database()); // the repair of a member may have set it aside
         life.prepareStart(data);
     }
 
