@@ -87,7 +87,10 @@ final class LeaderContact {
         if (committedIndex == newestIndex) {
             unapplied.removeLast();
         }
-        unapplied.addLast(new Contact(committedIndex, arrivalNanos()));
+        // The evidence of lag must not expire before the lease does.
+        boolean isLeaseNewer = lease.holdsAt(arrivalNanos() + RaftSettings.LEASE_NANOS);
+        unapplied.addLast(
+                new Contact(committedIndex, isLeaseNewer ? currentNanos : arrivalNanos()));
     }
 
     /**
