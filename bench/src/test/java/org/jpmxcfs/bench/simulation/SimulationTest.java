@@ -68,7 +68,9 @@ class SimulationTest {
      * 155: a snapshot that was taken for a member long before its return. 5081: a commit index that
      * only a rejected message had, and that the next leader did not know yet. 404: a move whose
      * target had no quorum after the commit, but before its origin applied it. 2828: a leader on an
-     * earlier disk, which learns from a peer that its term had more entries.
+     * earlier disk, which learns from a peer that its term had more entries. 6373: evidence of lag
+     * that expired before the lease. 6517: a witness that kept the pause of a slow phase between
+     * two attempts to hand over.
      */
     @ParameterizedTest
     @ValueSource(
@@ -84,7 +86,9 @@ class SimulationTest {
                 155,
                 5081,
                 404,
-                2828
+                2828,
+                6373,
+                6517
             })
     void shouldKeepWhatOnceWasBroken(long seed) {
         Simulation run = Simulation.run(seed);

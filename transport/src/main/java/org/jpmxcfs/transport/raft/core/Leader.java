@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jpmxcfs.log.model.Author;
@@ -75,7 +76,7 @@ final class Leader {
     private int successor; // 0 when no transfer of leadership is under way
     private boolean successorCampaigns;
     private long transferEndNanos;
-    private long handOverAtNanos; // a witness tries to hand over then
+    private OptionalLong handOverNanos = OptionalLong.empty(); // the last attempt of a witness
 
     Leader(
             TermState termState,
@@ -111,7 +112,7 @@ final class Leader {
         fastPeers.clear();
         isNoticePending = false;
         heartbeatAtNanos = step.nowNanos;
-        handOverAtNanos = step.nowNanos;
+        handOverNanos = OptionalLong.empty();
         openedAt = log.lastIndex() + 1;
         peersAsOf = NO_INDEX;
         addPeers(step.nowNanos);
@@ -662,12 +663,14 @@ final class Leader {
      * failed is not tried again at once.
      */
     private void handOverAsWitness(long nowNanos) {
-        if (log.membership().isWitness(termState.self())
-                && isEstablished()
-                && nowNanos - handOverAtNanos >= 0) {
+        boolean isDue =
+                handOverNanos.isEmpty()
+                        || nowNanos - handOverNanos.getAsLong()
+                                >= HAND_OVER_TIMEOUTS * timeoutNanos();
+        if (log.membership().isWitness(termState.self()) && isEstablished() && isDue) {
             beginTransfer(nowNanos);
             if (isTransferring()) {
-                handOverAtNanos = nowNanos + HAND_OVER_TIMEOUTS * timeoutNanos();
+                handOverNanos = OptionalLong.of(nowNanos);
             }
         }
     }
