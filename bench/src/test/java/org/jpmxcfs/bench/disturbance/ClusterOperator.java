@@ -206,7 +206,11 @@ final class ClusterOperator {
 
     private boolean tryRemoval(OperatedNode node, String... words) throws IOException {
         boolean wasListed = console.lists(node);
-        int status = console.run(On.MOUNT, words).status();
+        CommandRun removal = console.run(On.MOUNT, words);
+        if (removal.err().contains("has got a new file meanwhile")) {
+            return false; // a client has moved a guest there, and the message advises a repetition
+        }
+        int status = removal.status();
         if (wasListed) {
             QuorumRule.ofRemoval(
                             node.name(), status, console.lists(node), console.voters(), running())

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox;
 
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.Arrays;
 import java.util.List;
@@ -97,7 +98,14 @@ public record FileEdit(String path, List<String> lines, Merge merge) {
         Optional<byte[]> present = present(files);
         byte[] wanted = merge.of(present);
         if (wanted == null) {
-            return files.kind(path) != Kind.NOTHING && files.delete(path);
+            try {
+                return files.kind(path) != Kind.NOTHING && files.delete(path);
+            } catch (DirectoryNotEmptyException hasMore) {
+                throw new UserException(
+                        Printable.path(path)
+                                + " is not removed, because it has got a new file meanwhile; run the command again",
+                        hasMore);
+            }
         }
         boolean isChange = !isContent(wanted, present);
         if (isChange) {

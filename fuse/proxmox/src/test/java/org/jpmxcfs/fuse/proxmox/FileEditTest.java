@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.proxmox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -39,6 +40,18 @@ class FileEditTest {
 
         assertEquals("new", Files.readString(tree.resolve("ha/rules.cfg")));
         assertFalse(edit.isNeeded(files));
+    }
+
+    @Test
+    void shouldKeepADirectoryThatHasGotANewFile() throws IOException {
+        FileEdit removal = FileEdit.removal("lxc");
+        writing("lxc/100.conf", "moved here").carryOut(files, false);
+
+        IOException refusal = assertThrows(IOException.class, () -> removal.carryOut(files, false));
+
+        assertEquals(
+                "lxc is not removed, because it has got a new file meanwhile; run the command again",
+                refusal.getMessage());
     }
 
     @Test
