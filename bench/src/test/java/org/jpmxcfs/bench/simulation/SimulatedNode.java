@@ -588,9 +588,7 @@ final class SimulatedNode
 
     @Override
     public void recordRollback() {
-        boolean isPossible =
-                repeatedTerm != 0 || simulation.plan().ending() == Plan.Ending.ROLLBACK;
-        Violation.unless(isPossible, "node %d sees a rollback that did not happen", id);
+        Violation.unless(repeatedTerm != 0, "node %d sees a rollback that did not happen", id);
         perform(Io.BLOCKING_SYNC, () -> disk.forget(true));
     }
 

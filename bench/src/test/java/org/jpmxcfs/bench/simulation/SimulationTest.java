@@ -67,8 +67,8 @@ class SimulationTest {
      * 2726907685228594856: a simulated crash that a slow disk had delayed beyond the end of faults.
      * 155: a snapshot that was taken for a member long before its return. 5081: a commit index that
      * only a rejected message had, and that the next leader did not know yet. 404: a move whose
-     * target had no quorum after the commit, but before its origin applied it. 2828: a leader on an
-     * earlier disk, which learns from a peer that its term had more entries. 6373: evidence of lag
+     * target had no quorum after the commit, but before its origin applied it. 2828: a peer with
+     * another history of the same term, which seemed to prove a rollback. 6373: evidence of lag
      * that expired before the lease. 6517: a witness that kept the pause of a slow phase between
      * two attempts to hand over.
      */

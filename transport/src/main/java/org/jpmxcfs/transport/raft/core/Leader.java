@@ -453,6 +453,7 @@ final class Leader {
         peer.knowsCommitted(reply.committed());
         if (reply.accepted()) {
             if (isPossible(reply.index())) {
+                peer.reportedIndex = Math.max(peer.reportedIndex, reply.index());
                 accepted(from, peer, reply.index(), step);
             }
             peer.received(reply.prevIndex(), step.nowNanos);
@@ -610,7 +611,7 @@ final class Leader {
     /** Whether this start of a peer has the entry that opened the term, and so no other history. */
     boolean isFollowedBy(int id, long incarnation) {
         Progress peer = peers.get(id);
-        return peer != null && peer.incarnation == incarnation && peer.matchIndex >= openedAt;
+        return peer != null && peer.incarnation == incarnation && peer.reportedIndex >= openedAt;
     }
 
     /** The rollback is known, so the forgotten entries may come back. */

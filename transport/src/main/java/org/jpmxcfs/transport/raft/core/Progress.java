@@ -20,6 +20,7 @@ final class Progress {
     private long flightBytes;
     Mode mode = Mode.PROBE;
     long matchIndex; // the journals durably agree up to here
+    long reportedIndex; // by replies to entries; a peer with another history may hold a snapshot
     long nextIndex; // matchIndex < nextIndex
     long snapshotIndexMin; // in the mode SNAPSHOT: an older snapshot would not help
     final CatchUpRate rate;
@@ -84,6 +85,7 @@ final class Progress {
         incarnation = newIncarnation;
         if (restarted) {
             matchIndex = 0;
+            reportedIndex = 0;
             probe(logLastIndex + 1);
         }
         return restarted;
