@@ -26,7 +26,6 @@ task admin@pve qmcreate 101 "$(
     new_vm 105 mail
     new_vm 106 wiki
     new_vm 107 dns
-    new_vm 108 shop
     new_vm 109 git 'parent: clean\n\n[clean]\ncores: 2\nmemory: 2048\nname: git\nsnaptime: 1790000000\n'
     new_vm 111 build
     new_vm 112 runner 'cipassword: MadeUpOld\n'
@@ -50,8 +49,6 @@ printf '\ndir: fast\n\tpath /mnt/fast\n\tcontent images\n' >>/etc/pve/storage.cf
 save_db 4 512
 configure bob@pve 106 'wiki\n' 'wiki\nvmstatestorage: fast\n'
 task alice@pve qmdestroy 107 "unlink 'firewall/107.fw'; edit('user.cfg', 107, ''); unlink '$vms/107.conf'"
-configure alice@pve 108 2048 1024
-task root@pam vzdump 108 "edit('$vms/108.conf', 'memory', qq(lock: backup\nmemory))"
 echo 'memory: 4096' >"/etc/pve/$vms/109.conf"
 task alice@pve qmcreate 110 "$(new_vm 110 vault 'protection: 1\n')"
 configure ci@pve 111 2048 8192
