@@ -1,4 +1,5 @@
 # All steps are in .ci/run and .ci/release, which also work on any fresh Debian.
+# The runner's image is fixed, because the tests use its kernel. Maven's cache is in /root, whatever HOME says.
 name: ci
 
 on:
@@ -15,7 +16,7 @@ permissions:
 
 jobs:
   unit:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
@@ -28,6 +29,11 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ github.job }}-${{ hashFiles('pom.xml', '*/pom.xml', 'fuse/*/pom.xml', '.ci/*') }}
+          restore-keys: maven-${{ github.job }}-
       - run: .ci/run unit
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
@@ -36,7 +42,7 @@ jobs:
           path: target/unit/
 
   system:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     strategy:
       fail-fast: false
@@ -50,6 +56,11 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ github.job }}-${{ hashFiles('pom.xml', '*/pom.xml', 'fuse/*/pom.xml', '.ci/*') }}
+          restore-keys: maven-${{ github.job }}-
       - run: .ci/run system
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
@@ -61,7 +72,7 @@ jobs:
             **/target/failsafe-reports/
 
   benchmarks:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
@@ -77,6 +88,11 @@ jobs:
         with:
           fetch-depth: 2 # a pull request is a merge, whose first parent is its base
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ github.job }}-${{ hashFiles('pom.xml', '*/pom.xml', 'fuse/*/pom.xml', '.ci/*') }}
+          restore-keys: maven-${{ github.job }}-
       - if: github.event_name != 'pull_request'
         run: .ci/run benchmarks
       - if: github.event_name == 'pull_request'
@@ -91,7 +107,7 @@ jobs:
 
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || startsWith(github.ref, 'refs/tags/')
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     strategy:
       fail-fast: false
@@ -104,6 +120,11 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ github.job }}-${{ hashFiles('pom.xml', '*/pom.xml', 'fuse/*/pom.xml', '.ci/*') }}
+          restore-keys: maven-${{ github.job }}-
       - run: .ci/run long
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
@@ -116,7 +137,7 @@ jobs:
   release:
     if: startsWith(github.ref, 'refs/tags/')
     needs: [unit, system, benchmarks, long]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
       contents: write
@@ -128,7 +149,13 @@ jobs:
         with:
           fetch-depth: 30 # the changelog of the packages
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/release /tmp/release
-      - run: gh release create "$GITHUB_REF_NAME" --generate-notes /tmp/release/*
+      - run: .ci/release /tmp/release # without a cache, which other jobs could have written
+      # The release exists already if its tag was made on GitHub's page, or if this job runs again.
+      - run: |
+          if gh release view "$GITHUB_REF_NAME" >/dev/null; then
+            gh release upload "$GITHUB_REF_NAME" --clobber /tmp/release/*
+          else
+            gh release create "$GITHUB_REF_NAME" --generate-notes /tmp/release/*
+          fi
         env:
           GH_TOKEN: ${{ github.token }}
