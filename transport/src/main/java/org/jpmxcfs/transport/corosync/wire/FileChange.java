@@ -22,7 +22,7 @@ import org.jpmxcfs.log.model.Names;
  * @param offset position of the first byte to write, or the modification time to set; unsigned 32
  *     bit
  * @param data the bytes to write, or the digest that names the state of a lock: SHA-256 over its
- *     row, see {@link WireRow#addTo}; never changed
+ *     row; never changed
  * @param cuts whether a file ends behind the written bytes, be it shorter or longer than before
  */
 public record FileChange(
