@@ -255,9 +255,7 @@ final class Follower {
         boolean isHeld = false;
         if (follow(from, chunk.term(), chunk.mark().index(), step)) {
             isHeld = commitIfHeld(chunk.mark());
-            if (isHeld) {
-                recordMatch(Math.max(chunk.mark().index(), log.committedIndex()));
-            } else if (!log.isInstalling) {
+            if (!isHeld && !log.isInstalling) {
                 storeChunk(chunk, step);
             }
         }
@@ -316,7 +314,6 @@ final class Follower {
             return;
         }
         if (usable) {
-            recordMatch(mark.index());
             recoveryDoubt.caughtUp(durableMatch(), step);
         }
         if (termState.leader() != 0) {

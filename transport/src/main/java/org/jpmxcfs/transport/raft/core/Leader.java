@@ -109,7 +109,6 @@ final class Leader {
         isMuted = false;
         backlog.clear();
         backlogBytes = 0;
-        fastPeers.clear();
         isNoticePending = false;
         heartbeatAtNanos = step.nowNanos;
         handOverNanos = OptionalLong.empty();
