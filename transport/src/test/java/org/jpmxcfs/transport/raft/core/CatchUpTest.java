@@ -14,6 +14,8 @@ import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node 3 returns with an empty journal. It gets entries, unless a snapshot is the better way. */
 class CatchUpTest {
@@ -115,10 +117,7 @@ class CatchUpTest {
     @Test
     void shouldNotKeepTheJournalForASnapshotWhoseReceiverHasGone() {
         // given
-        reportEmptyJournal();
-        leader.unreadableIndex = 5;
-        receive(4, 1);
-        leader.take(new Input.SnapshotTaken(ENTRIES, 10, new byte[32]));
+        beginSnapshot();
 
         // when
         receive(0, 110);
@@ -134,6 +133,71 @@ class CatchUpTest {
         leader.unreadableIndex = 1;
 
         assertThrows(IllegalStateException.class, this::refuseProbe);
+    }
+
+    @Test
+    void shouldKeepTheEntriesAfterASnapshotWhoseReceiverIsBrieflySilent() {
+        beginSnapshot();
+
+        receive(0, 50);
+
+        assertEquals(ENTRIES, dropAll());
+    }
+
+    @Test
+    void shouldNotKeepTheJournalForASnapshotOnceItNoLongerLeads() {
+        beginSnapshot();
+
+        leader.receive(2, new Message.Heartbeat(leader.term() + 1, 0, ENTRIES + 2, 0));
+
+        assertEquals(ENTRIES + 1, dropAll());
+    }
+
+    @ParameterizedTest(name = "incarnation {0}")
+    @ValueSource(longs = {PEER_INCARNATION, PEER_INCARNATION + 1})
+    void shouldNotKeepTheJournalForASnapshotWhoseConfirmationWasLost(long incarnation) {
+        beginSnapshot();
+
+        leader.receive(
+                AWAY, new Message.HeartbeatReply(leader.term(), ENTRIES + 1, incarnation, false));
+
+        assertEquals(ENTRIES + 1, dropAll());
+    }
+
+    @Test
+    void shouldSendASnapshotIfThePeerSlowsDownAfterAFastPeriod() {
+        reportEmptyJournal();
+        receive(4, 100);
+        assertFalse(hasTakenSnapshot);
+
+        receive(1, 110);
+
+        assertTrue(hasTakenSnapshot);
+    }
+
+    @Test
+    void shouldNotJudgeTheRateOfAPeerThatAnswersButReceivesNothing() {
+        reportEmptyJournal();
+
+        for (int tick = 0; tick < 250; tick++) {
+            receive(0, 1);
+            leader.acknowledge(AWAY, 0);
+            assertFalse(leader.effects.contains("snapshot"));
+        }
+    }
+
+    /** An entry is unreadable, so the peer gets a snapshot of all entries but the last. */
+    private void beginSnapshot() {
+        reportEmptyJournal();
+        leader.unreadableIndex = 5;
+        receive(4, 1);
+        leader.take(new Input.SnapshotTaken(ENTRIES, 10, new byte[32]));
+    }
+
+    /** Allows all entries to be dropped, and returns the last one that is. */
+    private long dropAll() {
+        leader.take(new Input.DropAllowed(ENTRIES + 1));
+        return leader.replica.log().mark().index();
     }
 
     private void reportEmptyJournal() {

@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.raft.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.List;
@@ -122,6 +123,37 @@ class ContradictionTest {
         // then it does not count for what is committed here
         assertEquals(Role.LEADER, leader.termState().role());
         assertEquals(0, leader.log().committedIndex());
+    }
+
+    @Test
+    void shouldFollowAnIdleLeaderAfterARestart() {
+        Replica restarted = withSnapshotOf(5, 2);
+        long echo = restarted.recoveryDoubt().incarnation();
+
+        restarted.step(
+                new Input.Received(3, new Message.Append(2, 5, 2, 5, 5, echo, 5, List.of())), 0);
+
+        assertTrue(restarted.isQuorate());
+    }
+
+    @Test
+    void shouldNoticeALeaderWithAnEarlierTermAtItsSnapshot() {
+        Replica restarted = withSnapshotOf(5, 2);
+
+        assertThrows(
+                ContradictionException.class,
+                () -> restarted.step(received(3, 4, 5, 1, 6, entry(6, 4)), 0));
+    }
+
+    @Test
+    void shouldDoubtTheWholeTermInWhichTheHistoriesDiverge() {
+        // The leader's entry 3 is of term 1, so its earlier entries of that term may differ, too.
+        ContradictionException found =
+                assertThrows(
+                        ContradictionException.class,
+                        () -> replica.step(received(3, 4, 3, 1, 4, entry(4, 4)), 1));
+
+        assertEquals(1, found.fromIndex());
     }
 
     private Replica withSnapshotOf(long index, long term) {

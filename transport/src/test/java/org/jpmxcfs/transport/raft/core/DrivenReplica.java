@@ -23,7 +23,7 @@ import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 
-/** Node 1 with a disk in memory. A test plays the other nodes and the clock. */
+/** The first of its members, with a disk in memory. A test plays the other nodes and the clock. */
 final class DrivenReplica
         implements Source, Step.Storage<RuntimeException>, Step.World<RuntimeException> {
     static final long SELF_INCARNATION = 11;
@@ -41,10 +41,13 @@ final class DrivenReplica
     final NavigableMap<Long, Entry> journal = new TreeMap<>();
     final Map<Long, Refusal> refusals = new TreeMap<>(); // by request
     final List<Long> answered = new ArrayList<>(); // requests
+    final List<Long> released = new ArrayList<>(); // waits
     Ballot ballot;
     long now;
     long unreadableIndex; // 0 for none
     long stateBytes;
+    boolean isDurableAtOnce;
+    boolean failsToStore;
 
     // Of the last call that a test has made.
     final List<String> effects = new ArrayList<>();
@@ -80,7 +83,7 @@ final class DrivenReplica
                 };
         replica =
                 new Replica(
-                        new Identity(1, SELF_INCARNATION, 1),
+                        new Identity(members.get(0).id(), SELF_INCARNATION, 1),
                         settings,
                         recovery,
                         this,
@@ -179,6 +182,27 @@ final class DrivenReplica
         return this;
     }
 
+    /** Lets at least so much time pass, in which these followers answer each heartbeat. */
+    void leadFor(long nanos, int... followers) {
+        long end = now + nanos;
+        while (now < end) {
+            pass(RaftSettings.HEARTBEAT_NANOS);
+            acknowledgedBy(followers);
+        }
+    }
+
+    /** The leader of term 1 has heard of this start, and sends one more committed entry. */
+    DrivenReplica updatedBy(int leader) {
+        long prev = lastIndex();
+        long next = prev + 1;
+        List<Entry> entries = List.of(entry(next, 1));
+        receive(
+                leader,
+                new Message.Append(
+                        1, prev, Math.min(prev, 1), next, next, SELF_INCARNATION, next, entries));
+        return this;
+    }
+
     void acknowledge(int follower, long index) {
         receive(
                 follower,
@@ -239,6 +263,11 @@ final class DrivenReplica
     }
 
     @Override
+    public boolean isDurableAtOnce() {
+        return isDurableAtOnce;
+    }
+
+    @Override
     public long stateBytes() {
         return stateBytes;
     }
@@ -293,6 +322,13 @@ final class DrivenReplica
     }
 
     @Override
+    public void stored() {
+        if (failsToStore) {
+            throw new IllegalStateException("the disk has failed");
+        }
+    }
+
+    @Override
     public void persist(long newTicket) {
         ticket = newTicket;
     }
@@ -314,6 +350,11 @@ final class DrivenReplica
     @Override
     public void refuse(long requestId, Refusal refusal) {
         refusals.put(requestId, refusal);
+    }
+
+    @Override
+    public void release(long waitId) {
+        released.add(waitId);
     }
 
     @Override

@@ -3,8 +3,13 @@ package org.jpmxcfs.transport.raft.core;
 import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.TIMEOUT_NANOS;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.changed;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.entry;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.voter;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.witness;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.ELECTION_NANOS_MAX;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.HEARTBEAT_NANOS;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.NOTICE_NANOS;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.RETRY_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -248,6 +253,135 @@ class ElectionTest {
 
         assertEquals(Role.FOLLOWER, node.role());
         assertEquals(0, node.replica.termState().leader());
+    }
+
+    @Test
+    void shouldCountTheFormerVotersAgainWhenAChangeOfMembersIsReplaced() {
+        // given that node 3 had begun to remove node 4, and the next leader has replaced that entry
+        node = new DrivenReplica(members(4), 1);
+        node.receive(
+                3, new Message.Append(1, 1, 1, 0, 2, 0, 0, List.of(changed(2, 1, members(3)))));
+        node.receive(2, new Message.Append(2, 1, 1, 0, 2, 0, 0, List.of(entry(2, 2))));
+        node.pass(TIMEOUT_NANOS);
+
+        // when, then
+        node.receive(2, new Message.VoteReply(3, true, true, false));
+        assertEquals(Role.PRE_CANDIDATE, node.role(), "two of four are no majority");
+
+        node.receive(4, new Message.VoteReply(3, true, true, false));
+        assertEquals(Role.CANDIDATE, node.role());
+    }
+
+    @Test
+    void shouldNotAddUpVotesOfDifferentTerms() {
+        node = new DrivenReplica(members(5), 1, 1, 2);
+        standForElection();
+        node.receive(2, new Message.VoteReply(3, false, true, false));
+
+        standForElection();
+        node.receive(3, new Message.VoteReply(4, false, true, false));
+
+        assertEquals(Role.CANDIDATE, node.role());
+    }
+
+    @Test
+    void shouldAskAgainForMissingVotesAfterEachRetryInterval() {
+        standForElection();
+
+        node.pass(RETRY_NANOS - NOTICE_NANOS);
+        assertFalse(node.sent(2, Message.VoteRequest.class).contains(vote(3)));
+        assertEquals(NOTICE_NANOS, node.replica.restNanos(node.now));
+
+        node.pass(NOTICE_NANOS);
+        assertEquals(vote(3), node.sentOne(2, Message.VoteRequest.class));
+    }
+
+    @Test
+    void shouldYieldToAPreCandidateWithALowerIdOnceInEachElection() {
+        node = new DrivenReplica(List.of(voter(2), voter(1), voter(3)), 1, 1, 2);
+        assertTrue(yieldsTo(1));
+        assertFalse(yieldsTo(1), "that node may not hear the answers");
+
+        node.receive(3, new Message.Heartbeat(2, 0, 3, 0));
+        assertTrue(yieldsTo(1), "after a leader");
+
+        node.receive(3, new Message.VoteReply(5, true, false, false));
+        assertTrue(yieldsTo(1), "in a later term");
+    }
+
+    @Test
+    void shouldLeadAtOnceIfTheLeaderHandsOverToItAsTheOnlyVoter() {
+        node = new DrivenReplica(members(2), 1);
+        node.receive(
+                2, new Message.Append(1, 1, 1, 1, 2, 0, 2, List.of(changed(2, 1, members(1)))));
+
+        node.receive(2, new Message.CampaignNow(1));
+
+        assertEquals(Role.LEADER, node.role());
+    }
+
+    @Test
+    void shouldRestWithoutALeaderIfItHasNoVote() {
+        node = new DrivenReplica(List.of(voter(1).withVote(false), voter(2)));
+
+        node.pass(ELECTION_NANOS_MAX);
+
+        assertEquals(List.of(), node.effects);
+        assertTrue(node.replica.restNanos(node.now) > 0, "its thread would spin");
+    }
+
+    @Test
+    void shouldStopAtALeaderWithItsOwnId() {
+        Message heartbeat = new Message.Heartbeat(3, 0, 4, 0);
+
+        assertThrows(IllegalStateException.class, () -> node.receive(1, heartbeat));
+    }
+
+    @Test
+    void shouldNotAnswerIfItsVoteCouldNotBeStored() {
+        node.failsToStore = true;
+
+        assertThrows(IllegalStateException.class, () -> node.receive(2, vote(3)));
+
+        assertEquals(List.of(), node.sent(2, Message.class));
+    }
+
+    @Test
+    void shouldStaggerItsEarlyElectionInALargeCluster() {
+        node = new DrivenReplica(members(32), 1, 1, 2);
+
+        assertFalse(grants(2, new Message.VoteRequest(3, 1, 1, true, false)));
+        assertEquals(Role.FOLLOWER, node.role(), "all voters have got that request");
+
+        node.pass(RaftSettings.ELECTION_NANOS_MIN);
+        assertEquals(Role.PRE_CANDIDATE, node.role());
+    }
+
+    @Test
+    void shouldNotPostponeItsElectionForACandidateThatCannotWin() {
+        node = new DrivenReplica(members(32), 1, 1, 2);
+        node.pass(ELECTION_NANOS_MAX);
+
+        assertFalse(grants(2, new Message.VoteRequest(3, 1, 1, true, false)));
+
+        node.pass(HEARTBEAT_NANOS);
+        assertEquals(Role.PRE_CANDIDATE, node.role());
+    }
+
+    private void standForElection() {
+        node.pass(TIMEOUT_NANOS);
+        Message preVote = new Message.VoteReply(node.term() + 1, true, true, false);
+        node.receive(2, preVote);
+        node.receive(3, preVote);
+        assertEquals(Role.CANDIDATE, node.role());
+    }
+
+    /** Whether it gives up its own pre-vote for that of another node. */
+    private boolean yieldsTo(int other) {
+        node.pass(ELECTION_NANOS_MAX);
+        assertEquals(Role.PRE_CANDIDATE, node.role());
+        assertTrue(grants(other, preVote(node.term() + 1)));
+        return node.role() == Role.FOLLOWER;
     }
 
     private boolean grants(int candidate, Message.VoteRequest request) {

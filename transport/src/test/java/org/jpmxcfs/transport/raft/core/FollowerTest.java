@@ -256,6 +256,17 @@ class FollowerTest {
                 () -> send(chunk(new SnapshotMetadata(4, 3, members(3)), 1, 0)));
     }
 
+    @Test
+    void shouldStopIfItsLeaderReplacesAnEntryThatItHasConfirmedToThatLeader() {
+        node.receive(LEADER, append(4, 2, 0));
+
+        assertThrows(
+                IllegalStateException.class,
+                () -> node.receive(LEADER, append(3, 2, 0, entry(4, 3))));
+
+        assertEquals(List.of(1L, 1L, 2L, 2L), node.storedTerms());
+    }
+
     private Message.AppendReply reply() {
         return node.sentOne(LEADER, Message.AppendReply.class);
     }

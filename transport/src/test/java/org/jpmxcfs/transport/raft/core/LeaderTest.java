@@ -5,6 +5,11 @@ import static org.jpmxcfs.transport.raft.core.DrivenReplica.PEER_INCARNATION;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.entry;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.voter;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.witness;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.ELECTION_NANOS_MAX;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.HEARTBEAT_NANOS;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.LEASE_NANOS;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.NOTICE_NANOS;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.RETRY_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -307,6 +312,158 @@ class LeaderTest {
 
         assertEquals(2, orderedAt.size());
         assertEquals(10 * RaftSettings.ELECTION_NANOS_MAX, orderedAt.get(1) - orderedAt.get(0));
+    }
+
+    @ParameterizedTest(name = "from node {0} to node {1}")
+    @CsvSource({"1, 2", "2, 3", "3, 4", "4, 1"})
+    void shouldHandOverInTurnAmongEqualJournals(int self, int successor) {
+        List<Member> all = new ArrayList<>(members(4));
+        all.add(0, all.remove(self - 1));
+        node = new DrivenReplica(all).elected();
+        all.stream().skip(1).forEach(other -> node.acknowledgedBy(other.id()));
+
+        node.take(new Input.TransferLeadership());
+
+        assertEquals(1, node.sent(successor, Message.CampaignNow.class).size());
+    }
+
+    @Test
+    void shouldNotCountWhatAFollowerHadInItsEarlierTerm() {
+        // given that only node 2 had the entries 4 to 6, which another leader has replaced
+        node = new DrivenReplica(members(5), 1, 1, 2).elected();
+        node.receive(2, forward(3));
+        node.receive(2, forward(3));
+        node.acknowledgedBy(2);
+        node.receive(5, new Message.Append(4, 3, 2, 0, 4, 0, 0, List.of(entry(4, 4))));
+
+        // when
+        node.elected().acknowledgedBy(3);
+
+        // then
+        assertEquals(0, node.committedIndex());
+        assertEquals(5, node.acknowledgedBy(4).committedIndex());
+    }
+
+    @Test
+    void shouldHaveRoomAgainAfterItsUncommittedEntriesWereReplaced() {
+        // given a full backlog, which another leader replaces
+        int backlogBytesMax = 3 * Weight.of(entry(1, 1));
+        RaftSettings small = new RaftSettings(1000, 10, 1000, 1000, backlogBytesMax, 10, 10);
+        node =
+                new DrivenReplica(small, Doubt.NONE, members(3), 1, 1, 2)
+                        .elected()
+                        .acknowledgedBy(2);
+        assertEquals(3, orderedOfTenRequests());
+        node.receive(3, new Message.Append(4, 4, 3, 4, 5, 0, 0, List.of(entry(5, 4))));
+
+        // when
+        node.elected().acknowledgedBy(2);
+
+        // then
+        assertEquals(3, orderedOfTenRequests());
+    }
+
+    @Test
+    void shouldStoreAndCommitInOneStepIfItIsAloneAndNeedsNoSync() {
+        node = new DrivenReplica(members(1));
+        node.isDurableAtOnce = true;
+
+        node.takeWithoutSync(new Input.Tick());
+
+        assertEquals(List.of("ballot", "append", "deliver"), node.effects);
+    }
+
+    @Test
+    void shouldKeepTheWholeJournalForALiveFollowerThatHasNoneOfIt() {
+        node.acknowledgedBy(2).take(new Input.DropAllowed(4));
+
+        assertEquals(1, node.journal.firstKey());
+    }
+
+    @Test
+    void shouldFreeAFullDiskWithoutAStep() {
+        node.now += LEASE_NANOS; // the disk has held it up
+        node.acknowledgedBy(2).acknowledge(3, 2);
+
+        assertEquals(2, node.replica.dropUpTo(4, node.now).index(), "node 3 needs the rest");
+    }
+
+    @Test
+    void shouldSendASnapshotToAFollowerThatReturnsAfterItsEntriesWereDropped() {
+        node.leadFor(ELECTION_NANOS_MAX, 2);
+        node.take(new Input.DropAllowed(4));
+        node.leadFor(2 * RETRY_NANOS, 2);
+
+        node.receive(3, new Message.HeartbeatReply(3, 0, PEER_INCARNATION, false));
+
+        assertEquals(List.of("snapshot"), node.effects);
+    }
+
+    @Test
+    void shouldSendAnEntryAtOnceToTheFollowerWhoseCallerWaits() {
+        node.leadFor(2 * HEARTBEAT_NANOS, 2, 3);
+
+        node.receive(3, forward(3));
+
+        assertEquals(1, node.sent(3, Message.Append.class).size());
+        assertEquals(List.of(), node.sent(2, Message.class), "two nodes are a majority");
+    }
+
+    @Test
+    void shouldNotWaitForAFollowerInDoubtToFormAMajority() {
+        node.leadFor(2 * HEARTBEAT_NANOS, 2, 3);
+        node.receive(2, new Message.HeartbeatReply(3, 4, PEER_INCARNATION, true));
+
+        node.submit(1);
+
+        assertEquals(1, node.sent(3, Message.Append.class).size());
+    }
+
+    @Test
+    void shouldNotAnnounceACommitToAFollowerThatHasConcludedIt() {
+        node.leadFor(2 * HEARTBEAT_NANOS, 2, 3);
+        node.receive(3, forward(3));
+
+        node.receive(3, new Message.AppendReply(3, true, 5, 5, 0, PEER_INCARNATION, false, 5));
+
+        assertEquals(5, node.committedIndex());
+        assertEquals(List.of(), node.sent(3, Message.class));
+    }
+
+    @Test
+    void shouldLeaveALateCommitToAHeartbeatThatIsAboutToBeSent() {
+        node.pass(HEARTBEAT_NANOS - NOTICE_NANOS);
+
+        node.acknowledgedBy(2);
+        assertEquals(List.of(), node.sent(2, Message.class));
+
+        node.pass(NOTICE_NANOS);
+        assertEquals(
+                new Message.Heartbeat(3, 4, 4, PEER_INCARNATION), node.sentOne(2, Message.class));
+    }
+
+    @Test
+    void shouldFreeTheMemoryOfOldEntriesOnceAllFollowersHaveThem() {
+        // given that only the memory can supply entry 5
+        node.unreadableIndex = 5;
+        for (int i = 0; i < 2 * Log.DELIVERED_TAIL_COUNT_MAX; i++) {
+            node.acknowledgedBy(2).receive(2, forward(3));
+        }
+        assertEquals(1, node.replica.log().entries(5, 1, 1).size());
+
+        // when
+        node.acknowledgedBy(3).take(new Input.Tick());
+
+        // then
+        assertEquals(List.of(), node.replica.log().entries(5, 1, 1));
+    }
+
+    private long orderedOfTenRequests() {
+        long before = node.lastIndex();
+        for (int i = 0; i < 10; i++) {
+            node.receive(2, forward(node.term()));
+        }
+        return node.lastIndex() - before;
     }
 
     private static Message forward(long term) {

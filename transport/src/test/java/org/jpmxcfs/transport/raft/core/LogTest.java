@@ -1,5 +1,7 @@
 package org.jpmxcfs.transport.raft.core;
 
+import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.changed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -206,6 +208,82 @@ class LogTest {
                 () -> logWithEntriesOfTerm(2, 2).append(entry(3, 1), step));
         assertThrows(IllegalStateException.class, () -> logWithEntriesOfTerm(2, 2).commit(3));
         assertThrows(IllegalStateException.class, () -> recovery().accept(entry(2, 1)));
+    }
+
+    @Test
+    void shouldStartFromAnOutlineThatIsOlderThanItsMark() {
+        // given an outline that was stored before two entries were dropped
+        Log log = logWithChangesOfTermAndMembers(4);
+        LogOutline outline = log.outline();
+        log.dropUpTo(2, new Step(0));
+
+        // when
+        ReplicaRecovery next = new ReplicaRecovery(Ballot.NONE, log.mark(), 4, 4, Doubt.NONE);
+        next.skip(outline);
+
+        // then
+        assertEquals(log.outline(), new Log(next, disk, RaftSettings.defaults()).outline());
+    }
+
+    @Test
+    void shouldKeepOnlyTheTermAndMembersOfASnapshot() {
+        Log log = logWithChangesOfTermAndMembers(4);
+
+        log.restartAt(new SnapshotMetadata(9, 5, members(2)), new Step(0));
+
+        assertEquals(List.of(new LogOutline.TermStart(9, 5)), log.outline().terms());
+        assertEquals(List.of(new LogOutline.MembersSince(9, members(2))), log.outline().members());
+    }
+
+    @Test
+    void shouldNotGrowItsOutlineWithEachEntry() {
+        Log log = logWithEntriesOfTerm(1, 100);
+        log.commit(1);
+        LogOutline first = log.outline();
+
+        log.commit(100);
+
+        assertEquals(first.terms(), log.outline().terms());
+    }
+
+    @Test
+    void shouldNotStartWithAStateThatIsAheadOfItsJournal() {
+        SnapshotMetadata mark = new SnapshotMetadata(3, 1, members(3));
+        ReplicaRecovery recovery = new ReplicaRecovery(Ballot.NONE, mark, 4, 4, Doubt.NONE);
+
+        assertThrows(
+                IllegalStateException.class,
+                () -> new Log(recovery, disk, RaftSettings.defaults()));
+    }
+
+    @Test
+    void shouldStopRatherThanTruncateWhatASnapshotHolds() {
+        Log log = logWithEntriesOfTerm(1, 4);
+        log.dropUpTo(2, new Step(0));
+
+        assertThrows(IllegalStateException.class, () -> log.truncateFrom(2, new Step(0)));
+    }
+
+    @Test
+    void shouldTolerateAnUnreadableEntryAsSoonAsItIsDelivered() {
+        Log log = logWithEntriesOfTerm(1, 2);
+        log.commit(2);
+        log.takeUndelivered();
+
+        onDisk.remove(1);
+
+        assertEquals(List.of(), log.entries(2, ALL, ALL));
+    }
+
+    /** Each of its committed entries opens a term and adds a member. */
+    private Log logWithChangesOfTermAndMembers(int count) {
+        ReplicaRecovery recovery = recovery();
+        for (int i = 1; i <= count; i++) {
+            recovery.accept(changed(i, i, members(i)));
+        }
+        Log log = new Log(recovery, disk, RaftSettings.defaults());
+        log.commit(count);
+        return log;
     }
 
     private Log logWithEntriesOfTerm(long term, int count) {

@@ -1,9 +1,11 @@
 package org.jpmxcfs.transport.raft.core;
 
+import static org.jpmxcfs.transport.raft.core.RaftSettings.RETRY_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ProgressTest {
@@ -101,5 +103,28 @@ class ProgressTest {
         assertTrue(progress.isStalled(100, 105));
         progress.asked(105);
         assertFalse(progress.isStalled(100, 204));
+    }
+
+    @Test
+    void shouldGoBackWhenAMessageInTheMiddleOfItsWindowWasLost() {
+        // given three messages in flight
+        progress.accepted(257, 0);
+        List.of(260, 270, 280).forEach(lastIndex -> progress.sent(lastIndex, 10, 0));
+
+        // when the peer refuses the third, because it lacks the second
+        progress.refused(270, 260);
+
+        // then
+        assertEquals(261, progress.nextIndex);
+    }
+
+    @Test
+    void shouldAskAPeerThatOnlyRepeatsItsPosition() {
+        progress.accepted(257, 0);
+        progress.sent(260, 10, 0);
+
+        progress.accepted(257, RETRY_NANOS);
+
+        assertTrue(progress.isStalled(RETRY_NANOS, 3 * RETRY_NANOS / 2));
     }
 }

@@ -7,7 +7,10 @@ import static org.jpmxcfs.transport.raft.core.DrivenReplica.witness;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.Test;
@@ -153,6 +156,39 @@ class ReconfigurationTest {
         settle(2);
         assertEquals(
                 List.of(voter(1), voter(2), witness(4).withVote(false)), node.replica.members());
+    }
+
+    @Test
+    void shouldRemoveAMemberThatAnEarlierConfigurationHad() {
+        settle(2, 3);
+        node.take(new Input.Wanted(members(3)));
+        assertEquals(List.of(), node.effects, "nothing is to be done, and no hand-over");
+
+        node.take(new Input.Wanted(members(2)));
+
+        assertEquals(members(2), node.replica.members());
+    }
+
+    @Test
+    void shouldSendToANewMemberBeforeItsAdditionIsCommitted() {
+        settle(2, 3);
+
+        node.take(new Input.Wanted(members(4)));
+
+        assertEquals(1, node.sent(4, Message.Append.class).size());
+    }
+
+    @Test
+    void shouldRemoveFirstWhenAMemberOfAFullClusterIsReplaced() {
+        int count = Limits.MEMBERS_MAX;
+        node = new DrivenReplica(members(count)).elected();
+        settle(IntStream.range(2, count).toArray());
+        List<Member> wanted = new ArrayList<>(members(count - 1));
+        wanted.add(voter(count + 1));
+
+        node.take(new Input.Wanted(wanted));
+
+        assertEquals(members(count - 1), node.replica.members());
     }
 
     /** These followers have all entries, and the leader takes its next step. */

@@ -1,8 +1,10 @@
 package org.jpmxcfs.transport.raft.core;
 
+import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.PEER_INCARNATION;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.SELF_INCARNATION;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.entry;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.ELECTION_NANOS_MAX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -146,6 +148,22 @@ class RollbackEvidenceTest {
 
         assertEquals(List.of(), node.answered);
         assertEquals(Map.of(REQUEST, Refusal.TIMED_OUT), node.refusals);
+    }
+
+    @Test
+    void shouldGiveUpItsCandidacyAfterARollback() {
+        // given a former leader that stands again
+        DrivenReplica candidate = new DrivenReplica(members(3)).elected();
+        candidate.pass(2 * ELECTION_NANOS_MAX);
+        candidate.receive(2, new Message.VoteReply(2, true, true, false));
+        assertEquals(Role.CANDIDATE, candidate.role());
+
+        // when it is shown an entry of its own term that it does not know
+        candidate.receive(3, new Message.Append(2, 5, 1, 5, 6, 0, 6, List.of()));
+        candidate.receive(2, new Message.VoteReply(2, false, true, false));
+
+        // then
+        assertEquals(Role.FOLLOWER, candidate.role());
     }
 
     private void follow() {

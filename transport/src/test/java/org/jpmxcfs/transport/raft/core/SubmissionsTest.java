@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.raft.core;
 
 import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.TIMEOUT_NANOS;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.HEARTBEAT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
@@ -136,6 +139,30 @@ class SubmissionsTest {
         node.receive(3, heartbeat(2));
 
         assertEquals(List.of(1L), forwarded(3));
+    }
+
+    @Test
+    void shouldForwardNoMoreThanABatchInOneMessage() {
+        int batchBytes = 2 * Weight.of(DrivenReplica.CHANGE, Author.UNKNOWN);
+        RaftSettings small = new RaftSettings(batchBytes, 10, 10_000, 10_000, 10_000, 10, 10);
+        DrivenReplica follower = new DrivenReplica(small, Doubt.NONE, members(3)).updatedBy(2);
+
+        follower.submit(1, 2, 3);
+        assertEquals(2, follower.sentOne(2, Message.Forward.class).requests().size());
+
+        follower.take(new Input.Tick());
+        assertEquals(3, follower.sentOne(2, Message.Forward.class).requests().get(0).id());
+    }
+
+    @Test
+    void shouldRepeatNothingWhileASlowLineDeliversEarlierRequests() {
+        node.submit(1, 2, 3, 4);
+
+        for (long request = 1; request <= 4; request++) {
+            node.pass(2 * HEARTBEAT_NANOS);
+            assertEquals(List.of(), forwarded(2));
+            deliver(1, request);
+        }
     }
 
     /** The leader sends the entry of a request, and says that it is committed. */

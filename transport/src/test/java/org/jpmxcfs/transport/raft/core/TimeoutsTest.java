@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.raft.core;
 
+import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.TIMEOUT_NANOS;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.voter;
 import static org.jpmxcfs.transport.raft.core.RaftSettings.ELECTION_NANOS_MAX;
@@ -11,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the timeouts of a replica adapt to slow disks and links. */
 class TimeoutsTest {
@@ -134,6 +137,73 @@ class TimeoutsTest {
 
         node.acknowledgedBy(2).pass(HEARTBEAT_NANOS);
         assertFalse(node.sent(3, Message.Heartbeat.class).isEmpty());
+    }
+
+    @Test
+    void shouldSendTwoMoreHeartbeatsForEachLateAnswerOfItsMajority() {
+        // given a leader of five whose election took a second
+        DrivenReplica leader = new DrivenReplica(members(5), 1);
+        leader.pass(TIMEOUT_NANOS);
+        List.of(2, 3)
+                .forEach(id -> leader.receive(id, new Message.VoteReply(2, true, true, false)));
+        leader.pass(SECOND);
+        List.of(2, 3)
+                .forEach(id -> leader.receive(id, new Message.VoteReply(2, false, true, false)));
+        leader.pass(HEARTBEAT_NANOS);
+
+        // when the two answers that make a majority are a second apart
+        leader.acknowledgedBy(2).pass(SECOND);
+        leader.acknowledgedBy(3).pass(SECOND);
+
+        // then
+        assertEquals(2, leader.sent(4, Message.Heartbeat.class).size());
+    }
+
+    @ParameterizedTest(name = "after {0} s of punctual answers: {1}")
+    @CsvSource({"0, 4", "9, 4", "11, 2", "19, 2", "21, 1"})
+    void shouldHalveALeadersLongerTimeoutAfterEachTenCalmSeconds(int seconds, int factor) {
+        standForElection();
+        node.pass(SECOND);
+        grant(false, 2);
+
+        node.leadFor(seconds * SECOND, 2);
+
+        assertEquals(factor * ELECTION_NANOS_MAX + TIMEOUT_NANOS, timeToPreVote());
+    }
+
+    @Test
+    void shouldKeepALongerTimeoutWhileTheLeaderStaysSlow() {
+        hearLeader(2, 1);
+        timeToPreVote();
+
+        for (int heartbeat = 0; heartbeat < 60; heartbeat++) {
+            hearLeader(2, 1);
+            node.pass(SECOND / 2);
+            assertEquals(Role.FOLLOWER, node.role());
+        }
+    }
+
+    @Test
+    void shouldLimitItsTimeoutHoweverLongItsElectionTook() {
+        standForElection();
+        node.pass(20 * SECOND);
+
+        grant(false, 2);
+
+        assertEquals(8 * ELECTION_NANOS_MAX + TIMEOUT_NANOS, timeToPreVote());
+    }
+
+    @Test
+    void shouldMissALeaderEvenIfEachOfItsOwnStepsIsSlow() {
+        hearLeader(2, 1);
+
+        for (int step = 0; step < 4; step++) {
+            node.now += SECOND;
+            node.take(new Input.Tick());
+            assertTrue(node.replica.restNanos(node.now) > 0, "its thread would spin");
+        }
+
+        assertEquals(Role.PRE_CANDIDATE, node.role());
     }
 
     private void standForElection() {
