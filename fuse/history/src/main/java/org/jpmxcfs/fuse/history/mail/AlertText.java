@@ -203,7 +203,7 @@ final class AlertText {
         }
         String length =
                 unrecordedSeconds == 0 ? "" : " of " + DurationText.format(unrecordedSeconds);
-        return harmlessGapCount == gaps.size() ? length + ", " + NO_DIFFERENCE : length;
+        return harmlessGapCount == gaps.size() ? length + " (" + NO_DIFFERENCE + ")" : length;
     }
 
     private static String noun(ChangeMark mark) {

@@ -199,7 +199,7 @@ class AlertMailTest {
         story.cutOff().save("nodes/node1/lrm_status", "{}").takeOver();
         pass(4);
 
-        assertTrue(subjects().get(0).endsWith(", no setting differs"), subjects()::toString);
+        assertTrue(subjects().get(0).endsWith(" (no setting differs)"), subjects()::toString);
         String mail = mails().get(0);
         assertTrue(mail.matches("(?s).*not recorded .* \\(\\d+ \\w+\\): (copied|loaded) .*"), mail);
         assertFalse(mail.contains("history -p"), mail);
