@@ -375,21 +375,24 @@
 
   // --- previews ---------------------------------------------------------------------------------
 
-  // What the undo does to a setting; "before" is the present value.
-  function effectsOf(setting, kind) {
+  // What the undo does to a setting; "before" is the present value, and "action" what it does to the object.
+  function effectsOf(setting, kind, action) {
     const { label, before, after, byItems } = shownSetting(setting);
-    const [name, now, then] = [escaped(label), `<del>${escaped(before)}</del>`, `<ins>${escaped(after)}</ins>`];
+    const value = (tag, text) => `<${tag}>${escaped(text === "" ? "(empty)" : (text ?? "(not set)"))}</${tag}>`;
+    const [name, now, then] = [escaped(label), value("del", before), value("ins", after)];
     if (kind === "permission" && !(before && after)) {
       return [`${name} ${after ? "<ins>is granted again</ins>" : "<del>is revoked</del>"}`];
-    } else if (before && after && !byItems) {
+    } else if (action === "created" || action === "removed") {
+      return [`${name}: ${action === "created" ? then : now}`];
+    } else if ((before || after) && !byItems) {
       return [`${name} is reverted from ${now} to ${then}`];
     }
     const effects = [before && `${name} is removed: ${now}`, after && `${name} comes back: ${then}`].filter(Boolean);
     return effects.length ? effects : [`${name} is reverted`];
   }
 
-  function effectsHtml(settings, kind) {
-    const items = settings.flatMap((setting) => effectsOf(setting, kind)).map((html) => `<li>${html}</li>`);
+  function effectsHtml(settings, kind, action) {
+    const items = settings.flatMap((setting) => effectsOf(setting, kind, action)).map((html) => `<li>${html}</li>`);
     return items.length ? `<ul class="jpmxcfs-text">${items.join("")}</ul>` : "";
   }
 
@@ -451,7 +454,7 @@
     const objectHtml = ({ object, title = object, kind, action, settings }) => {
       const verb = kind === "permission" ? "" : (verbs[action] ?? "");
       const heading = `${icon(OBJECTS[kind]?.[0] ?? "file-o")}<span class="jpmxcfs-strong">${escaped(title)}</span>`;
-      return `<p class="jpmxcfs-text">${heading}${verb}</p>${effectsHtml(settings, kind)}`;
+      return `<p class="jpmxcfs-text">${heading}${verb}</p>${effectsHtml(settings, kind, action)}`;
     };
     return plan.objects.map(objectHtml).join("");
   }

@@ -198,10 +198,15 @@
   const searched = [page(5, edit), {}, page(0, granted), {}, ofOthers]; // the selection is checked after each page
   await step("its name of a change leads to the row", searched, () => click(dialogs.at(-1), "bcdfghjk"));
   const items = { name: "vms", label: "Guest", before: "101", after: "102", byItems: true };
+  const enabled = { name: "enabled", label: "Enabled", before: "0", shownBefore: "No" };
   const objects = [
     { title: "Permission /", kind: "permission", action: "removed", settings: [{ label: "Role R", before: "x" }] },
     { title: "Permission /vms", kind: "permission", action: "created", settings: [{ label: "Role R", after: "x" }] },
-    { title: `Pool ${HTML}`, kind: "pool", action: "created", settings: [items] },
+    { title: `Pool ${HTML}`, kind: "pool", action: "changed", settings: [items] },
+    { title: "Job a", kind: "job", action: "changed", settings: [{ ...enabled, shownAfter: "default (Yes)" }] },
+    { title: "Job of an older node", kind: "job", action: "changed", settings: [enabled] },
+    { title: "Job b", kind: "job", action: "removed", settings: [enabled] },
+    { title: "Job c", kind: "job", action: "created", settings: [{ label: "Comment", after: HTML }] },
   ];
   const ofGroup = { "/access/groups/ops": { "User.Modify": 1 } };
   await step("a preview says the direction", [ofGroup, { ...whole, objects }], async () => {

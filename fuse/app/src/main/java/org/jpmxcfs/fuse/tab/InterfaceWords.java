@@ -26,7 +26,9 @@ import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.Escapes;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
@@ -207,13 +209,19 @@ final class InterfaceWords {
                 .collect(Collectors.joining(setting.form().hasLines() ? "\n" : ", "));
     }
 
+    /** Such as {@code default (No)}; empty if nothing takes the place of the absent setting. */
+    static Optional<String> defaultOf(ObjectKey key, SettingChange setting) {
+        return SettingWords.defaultOf(key, setting.name(), value -> item(key, setting, value));
+    }
+
     private static String item(ObjectKey key, SettingChange setting, String item) {
         ObjectKind kind = key.kind();
         if (kind == ObjectKind.PERMISSION) {
             return "granted" + terms(item);
         } else if (key.section().equals(FirewallLine.ALIASES)) {
             return item;
-        } else if (setting.form() == ValueForm.BOOLEAN) {
+        } else if (setting.form() == ValueForm.BOOLEAN
+                || (kind.isFirewall() && setting.name().equals("enable"))) {
             return YES.matcher(item).matches() ? "Yes" : NO.matcher(item).matches() ? "No" : item;
         }
         boolean isNumber = item.matches("\\d{1,12}");
@@ -273,28 +281,33 @@ final class InterfaceWords {
         SettingChange setting = withKeysAsList(key, written);
         String name = setting.name();
         String label = label(key, setting);
+        Optional<String> ifAbsent = defaultOf(key, setting);
         if (key.kind() == ObjectKind.PERMISSION) {
             return rolePhrase(key, setting);
         } else if (label.equals(name)) {
-            return SettingWords.of(key.kind(), setting);
+            return SettingWords.of(key, setting);
         } else if (isHidden(setting)) {
             String verb = setting.after().isEmpty() ? " removed" : " changed";
             return label + (setting.before().isEmpty() ? " set" : verb);
-        } else if (setting.form().hasItems()) {
+        } else if (SettingWords.isByItems(setting, ifAbsent)) {
             return listPhrase(key, label, setting);
         }
         Optional<String> before = setting.before().map(value -> item(key, setting, value));
-        Optional<String> after = setting.after().map(value -> item(key, setting, value));
+        Optional<String> after =
+                setting.after().map(value -> item(key, setting, value)).or(() -> ifAbsent);
         if (name.equals("disable") && setting.form() == ValueForm.BOOLEAN) {
             return after.equals(Optional.of("Yes")) ? "disabled" : "enabled";
         } else if (name.startsWith("enable")
                 && after.filter(it -> it.matches("Yes|No")).isPresent()) {
             return after.get().equals("Yes") ? "enabled" : "disabled";
         }
-        boolean hasBoth = before.isPresent() && after.isPresent() && !before.equals(after);
-        return SettingWords.of(
-                key.kind(),
-                new SettingChange(hasBoth ? label + ":" : label, setting.form(), before, after));
+        if (before.isEmpty() || after.isEmpty()) {
+            return SettingWords.ofValues(label, before, after);
+        }
+        SettingRow row = KnownSettings.of(key.kind(), name);
+        return before.equals(after)
+                ? label + " changed"
+                : label + ": " + SettingWords.difference(row, before.get(), after.get());
     }
 
     /** Notes are too long for a row. */

@@ -56,7 +56,8 @@ public record TabBlame(String source, List<Line> settings) {
                     TabRows.setting(
                             blame.key(),
                             new SettingChange(
-                                    blame.setting(), form, Optional.empty(), Optional.of(value)));
+                                    blame.setting(), form, Optional.empty(), Optional.of(value)),
+                            false);
             lines.add(
                     new Line(
                             blame.label(subject),

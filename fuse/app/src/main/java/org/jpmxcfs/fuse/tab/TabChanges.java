@@ -86,8 +86,8 @@ public record TabChanges(
      * @param before null if it was not set, as {@code after}
      * @param byItems whether the values are only the items of a list that went and came
      * @param label the name in Proxmox's web UI
-     * @param shownBefore the value in Proxmox's web UI; null if it is the same, as {@code
-     *     shownAfter}
+     * @param shownBefore the value in Proxmox's web UI, or words for its default; null if it is the
+     *     same, as {@code shownAfter}
      */
     public record Setting(
             String name,

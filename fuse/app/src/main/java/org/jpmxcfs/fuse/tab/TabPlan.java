@@ -126,6 +126,7 @@ public record TabPlan(
                     return forShell(source, change, HIDDEN);
                 }
                 ObjectKey key = object.key();
+                boolean isEdit = object.effect() == Effect.CHANGED;
                 edits.add(
                         new Edit(
                                 key.toString(),
@@ -133,7 +134,7 @@ public record TabPlan(
                                 key.kind().label(),
                                 object.effect().verb(),
                                 object.settings().stream()
-                                        .map(it -> TabRows.setting(key, it))
+                                        .map(it -> TabRows.setting(key, it, isEdit))
                                         .toList()));
             }
         }
@@ -223,7 +224,7 @@ public record TabPlan(
     private static String wordsFor(ObjectChange change) {
         String settings =
                 change.settings().stream()
-                        .map(setting -> SettingWords.of(change.key().kind(), setting))
+                        .map(setting -> SettingWords.of(change.key(), setting))
                         .collect(Collectors.joining(", "));
         return change.key()
                 + ": "

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.MarkRules;
+import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.undo.ChosenSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.view.Coverage;
@@ -210,7 +211,8 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
 
     private Part part(ChangeHead head, ChangedObject object, Optional<ChangeMark> mark) {
         List<Setting> settings = new ArrayList<>();
-        object.sections().forEach(section -> settings.addAll(settingsOf(section)));
+        boolean isRemoved = object.file().effect() == Effect.REMOVED;
+        object.sections().forEach(section -> settings.addAll(settingsOf(section, isRemoved)));
         settings.removeIf(setting -> !query.wantsSetting(setting.name()));
         String action =
                 ACTIONS.stream()
@@ -338,7 +340,7 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
         return head.timeMillis() / 1_000;
     }
 
-    private static List<Setting> settingsOf(ObjectChange change) {
+    private static List<Setting> settingsOf(ObjectChange change, boolean isFileRemoved) {
         ObjectKey key = change.key();
         String section = key.section();
         if (key.isSnapshot() && change.effect() != Effect.CHANGED) {
@@ -355,12 +357,21 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                                     "snapshot",
                                     ValueForm.TEXT,
                                     isAdded ? none : value,
-                                    isAdded ? value : none)));
+                                    isAdded ? value : none),
+                            false));
         }
         boolean isPlain = List.of("", "options", "rules", GuestLife.LOCATION).contains(section);
+        // An old value may also be absent because it is hidden, so only a new one gets a default.
+        boolean remains = change.effect() == Effect.CHANGED && !isFileRemoved;
         return change.settings().stream()
                 .filter(setting -> !isBookkeeping(key, setting.name()))
-                .map(setting -> whole(key, isPlain ? "" : section + ": ", setting))
+                .map(
+                        setting ->
+                                whole(
+                                        key,
+                                        isPlain ? "" : section + ": ",
+                                        setting,
+                                        remains && setting.after().isEmpty()))
                 .toList();
     }
 
@@ -370,18 +381,27 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                 && !name.equals(GuestSettings.DELETE);
     }
 
-    /** A setting of an object or section, whose values are masked already. */
-    static Setting setting(ObjectKey key, SettingChange change) {
-        return shortened(whole(key, "", change));
+    /**
+     * A setting of an object or section, whose values are masked already.
+     *
+     * @param showsDefault whether an absent value means the default, since the object exists then
+     */
+    static Setting setting(ObjectKey key, SettingChange change, boolean showsDefault) {
+        return shortened(whole(key, "", change, showsDefault));
     }
 
-    private static Setting whole(ObjectKey key, String prefix, SettingChange change) {
+    private static Setting whole(
+            ObjectKey key, String prefix, SettingChange change, boolean showsDefault) {
+        Optional<String> ifAbsent =
+                showsDefault ? InterfaceWords.defaultOf(key, change) : Optional.empty();
         SettingChange written = byItems(change).orElse(change);
         SettingChange asList = InterfaceWords.withKeysAsList(key, change);
-        Optional<SettingChange> items = byItems(asList);
+        Optional<SettingChange> items =
+                SettingWords.isByItems(asList, ifAbsent) ? byItems(asList) : Optional.empty();
         SettingChange shown = items.orElse(asList);
-        Optional<String> before = shown.before().map(it -> InterfaceWords.value(key, shown, it));
-        Optional<String> after = shown.after().map(it -> InterfaceWords.value(key, shown, it));
+        UnaryOperator<String> words = value -> InterfaceWords.value(key, shown, value);
+        Optional<String> before = change.before().isEmpty() ? ifAbsent : shown.before().map(words);
+        Optional<String> after = change.after().isEmpty() ? ifAbsent : shown.after().map(words);
         return new Setting(
                 prefix + change.name(),
                 written.before().orElse(null),

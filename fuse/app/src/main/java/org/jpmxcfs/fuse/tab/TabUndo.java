@@ -65,7 +65,9 @@ public record TabUndo(
                 (obstacle.isEmpty() ? settings : forRoot)
                         .add(
                                 TabRows.setting(
-                                        update.present().key(), Disclosure.TAB.of(kind, change)));
+                                        update.present().key(),
+                                        Disclosure.TAB.of(kind, change),
+                                        true));
             }
             List<String> names = settings.stream().map(Setting::name).toList();
             return new Parts(

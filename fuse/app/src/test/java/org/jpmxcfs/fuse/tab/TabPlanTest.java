@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -134,6 +135,22 @@ class TabPlanTest {
         assertTrue(plan.reason().contains(reason), plan::reason);
         assertTrue(plan.command().matches("jpmxcfs undo [a-z]{8}"), plan.command());
         assertFalse(plan.undone() || plan.toString().contains("SECRET"), plan::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storage.cfg, dir: aa, dir: aa~ disable, Disabled: Yes -> default (No)",
+        "storage.cfg, dir: aa, dir: aa~ nodes node1, Node: node1 -> default (all)",
+        "firewall/100.fw, [OPTIONS], [OPTIONS]~enable: 0, Enabled: No -> default (No)",
+        "jobs.cfg, vzdump: j~ enabled 0, vzdump: j, Enabled: default (Yes) -> No"
+    })
+    void shouldPreviewTheDefaultOfAnAbsentSetting(
+            String path, String before, String after, String words) throws IOException {
+        TabChanges.Setting shown = planOf(path, before, after).objects().get(0).settings().get(0);
+
+        String now = Objects.requireNonNullElse(shown.shownBefore(), shown.before());
+        assertEquals(words, "%s: %s -> %s".formatted(shown.label(), now, shown.shownAfter()));
+        assertFalse(shown.byItems());
     }
 
     private TabPlan planOf(String path, String before, String after) throws IOException {

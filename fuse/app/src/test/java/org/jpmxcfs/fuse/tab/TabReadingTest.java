@@ -65,6 +65,13 @@ class TabReadingTest {
                     WEB $ name: web~memory: 512 $ name: web~memory: 2048 $ VM 100 (web): Memory: 512 MiB -> 2 GiB $ ''
                     WEB $ onboot: 0 $ onboot: 1 $ VM 100: Start at boot: No -> Yes $ ''
                     WEB $ net0: e1000=BC:24:11:00:00:01,tag=2 $ net0: e1000=BC:24:11:00:00:01,tag=3 $ VM 100: Network Device (net0): tag 2 -> 3 $ ''
+                    WEB $ name: a~onboot: 1 $ name: a $ VM 100 (a): Start at boot: Yes -> default (No) $ ''
+                    WEB $ name: a~cores: 2 $ name: a $ VM 100 (a): Cores: 2 -> default $ ''
+                    WEB $ net0: e1000=BC:24:11:00:00:01,firewall=1 $ net0: e1000=BC:24:11:00:00:01 $ VM 100: Network Device (net0): firewall 1 -> default (0) $ protection
+                    WEB $ ide2: local:iso/a.iso,media=cdrom,size=1M $ ide2: none,media=cdrom $ VM 100: CD/DVD Drive (ide2): local:iso/a.iso -> none $ ''
+                    firewall/100.fw $ [OPTIONS] $ [OPTIONS]~enable: 1 $ Firewall of 100: Enabled $ ''
+                    nodes/node1/host.fw $ [OPTIONS]~enable: 0 $ [OPTIONS] $ Firewall of node1: Enabled: No -> default (Yes) $ ''
+                    storage.cfg $ dir: s~\tnodes a $ dir: s $ Storage s: Node: a -> default (all) $ ''
                     WEB $ tags: a $ tags: b;c $ VM 100: Tag added: b, c; Tag removed: a $ ''
                     WEB $ cipassword: a $ cipassword: b $ VM 100: Cloud-Init password changed $ secret
                     WEB $ new-option: a $ new-option: b $ VM 100: new-option changed $ ''
@@ -141,6 +148,43 @@ class TabReadingTest {
         assertEquals(
                 "SSH key added: eve@laptop (" + FINGERPRINT + ")", row.display().description());
         assertEquals("", row.settings().get(0).shownBefore());
+    }
+
+    @Test
+    void shouldShowADefaultOnlyWhileItsGuestExists() throws IOException {
+        history.save("a@pve", WEB, "cores: 1\nonboot: 1\n");
+        long edit = history.save("a@pve", WEB, "cores: 1\n");
+        TabUndo preview = history.tab().undo(ADMIN, 100, edit, List.of());
+        history.story().later(ClusterStory.VIM).delete(WEB);
+
+        List<Row> rows = rows(ADMIN, "");
+
+        assertEquals(
+                List.of(
+                        new Setting(
+                                "onboot",
+                                null,
+                                "1",
+                                false,
+                                "Start at boot",
+                                "default (No)",
+                                "Yes")),
+                preview.settings());
+        assertEquals(
+                List.of(
+                        new Setting(
+                                "onboot",
+                                "1",
+                                null,
+                                false,
+                                "Start at boot",
+                                "Yes",
+                                "default (No)")),
+                rows.get(1).settings());
+        assertEquals(List.of(rows.get(1)), rows(ADMIN, "default"));
+        String data = "--data-dir=" + history.story().data.path();
+        String atShell = CommandRun.of("history", "--setting=cores", data).out();
+        assertTrue(atShell.contains("cores removed (was 1)"), atShell);
     }
 
     @Test

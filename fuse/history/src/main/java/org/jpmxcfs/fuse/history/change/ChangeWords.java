@@ -37,7 +37,7 @@ public final class ChangeWords {
     }
 
     /** Names and values as the files have them, and as commands take them. */
-    static final Vocabulary OF_FILES = (key, setting) -> SettingWords.of(key.kind(), setting);
+    static final Vocabulary OF_FILES = SettingWords::of;
 
     private ChangeWords() {}
 

@@ -53,7 +53,10 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
 
     /** All settings of an object, without interpretation. */
     static String ofSettings(ChangedObject object) {
-        return new EventWords(object, ChangeWords.OF_FILES).allSettings();
+        boolean isRemoved =
+                object.effect() == Effect.REMOVED || object.file().effect() == Effect.REMOVED;
+        return new EventWords(object, isRemoved ? SettingWords::ofRemoved : ChangeWords.OF_FILES)
+                .allSettings();
     }
 
     private String allSettings() {

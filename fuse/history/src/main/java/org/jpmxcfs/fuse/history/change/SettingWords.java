@@ -4,13 +4,22 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.Escapes;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** Says in a few words what happened to a setting, such as {@code memory 4096 -> 512}. */
 public final class SettingWords {
@@ -19,8 +28,12 @@ public final class SettingWords {
 
     private SettingWords() {}
 
-    /** The words for a setting whose secrets are masked. */
-    public static String of(ObjectKind kind, SettingChange setting) {
+    /** The words for a setting whose secrets are masked, of an object that still exists. */
+    public static String of(ObjectKey key, SettingChange setting) {
+        return of(key.kind(), setting, defaultOf(key, setting.name(), UnaryOperator.identity()));
+    }
+
+    private static String of(ObjectKind kind, SettingChange setting, Optional<String> ifAbsent) {
         String name = setting.name();
         String before = Escapes.readable(kind, name, setting.before().orElse(""));
         String after = Escapes.readable(kind, name, setting.after().orElse(""));
@@ -40,18 +53,63 @@ public final class SettingWords {
                 || name.equals(ConfigObject.DESCRIPTION)) {
             return name + " " + verb;
         }
-        return switch (setting.form()) {
-            case SET, TAGS -> name + " " + items(setting);
-            case LINES, LINE_SET -> lines(kind, setting);
-            case TEXT, BOOLEAN, OPTIONS -> {
-                if (setting.before().isEmpty()) {
-                    yield name + " set to " + shortened(after);
-                }
-                yield setting.after().isEmpty()
-                        ? name + " removed (was " + shortened(before) + ")"
-                        : name + " " + difference(before, after);
-            }
-        };
+        if (isByItems(setting, ifAbsent)) {
+            return setting.form().hasLines() ? lines(kind, setting) : name + " " + items(setting);
+        }
+        if (setting.before().isPresent() && setting.after().isPresent()) {
+            return name + " " + difference(KnownSettings.of(kind, name), before, after);
+        }
+        return ofValues(
+                name,
+                setting.before().map(value -> before),
+                setting.after().map(value -> after).or(() -> ifAbsent));
+    }
+
+    /** The words for a setting that went with its object, so that no default takes its place. */
+    static String ofRemoved(ObjectKey key, SettingChange setting) {
+        return of(key.kind(), setting, Optional.empty());
+    }
+
+    /**
+     * What applies without a setting: {@code default}, or {@code default (0)} if the value is
+     * certain. Empty if nothing takes its place, as with a device or a pending value.
+     */
+    public static Optional<String> defaultOf(
+            ObjectKey key, String setting, UnaryOperator<String> spelling) {
+        ObjectKind kind = key.kind();
+        boolean hasDefault =
+                kind.isFirewall()
+                        ? key.section().equals(FirewallLine.OPTIONS)
+                        : key.section().isEmpty() && KnownSettings.hasDefault(kind, setting);
+        return hasDefault
+                ? Optional.of(defaultWords(KnownSettings.defaultOf(kind, setting).map(spelling)))
+                : Optional.empty();
+    }
+
+    private static String defaultWords(Optional<String> value) {
+        return value.map("default (%s)"::formatted).orElse("default");
+    }
+
+    /**
+     * Whether the items that came and went describe a change. They do not if the other value is a
+     * default: a storage that loses its last node is available on all nodes.
+     */
+    public static boolean isByItems(SettingChange setting, Optional<String> ifAbsent) {
+        return setting.form().hasItems()
+                && (ifAbsent.isEmpty()
+                        || (setting.before().isPresent() && setting.after().isPresent()));
+    }
+
+    /** The words for the whole values of a setting, or of an option in it. */
+    public static String ofValues(String name, Optional<String> before, Optional<String> after) {
+        String from = shortened(before.orElse(""));
+        String to = shortened(after.orElse(""));
+        if (before.isEmpty()) {
+            return name + " set to " + to;
+        }
+        return after.isEmpty()
+                ? name + " removed (was " + from + ")"
+                : name + " " + from + " -> " + to;
     }
 
     private static String role(SettingChange role) {
@@ -99,25 +157,33 @@ public final class SettingWords {
     }
 
     /** Of values such as {@code virtio=MAC,bridge=vmbr0}, only the options that differ. */
-    private static String difference(String before, String after) {
+    public static String difference(SettingRow row, String before, String after) {
         Map<String, String> old = PropertyString.options(before);
         Map<String, String> now = PropertyString.options(after);
         Set<String> names = new LinkedHashSet<>(now.keySet());
         names.addAll(old.keySet());
+        if (Disk.isCd(before) && Disk.isCd(after) && !Objects.equals(old.get(""), now.get(""))) {
+            names.remove("size"); // it follows from the image
+        }
         List<String> words = new ArrayList<>();
         for (String name : names) {
-            String from = old.get(name);
-            String to = now.get(name);
-            if (from == null || to == null) {
-                String option = (name.isEmpty() ? "" : name + "=") + (from == null ? to : from);
-                words.add((from == null ? "+" : "-") + shortened(option));
-            } else if (!from.equals(to)) {
-                words.add((name + " " + shortened(from) + " -> " + shortened(to)).strip());
+            Optional<String> from = Optional.ofNullable(old.get(name));
+            Optional<String> to = Optional.ofNullable(now.get(name));
+            if (to.isEmpty()
+                    && row.form() == ValueForm.OPTIONS
+                    && KnownSettings.isBooleanOption(name)) {
+                to = Optional.of(defaultWords(row.defaultOfOption(name)));
+            }
+            if (!from.equals(to)) {
+                words.add(ofValues(name, from, to).strip());
             }
         }
-        return words.isEmpty() || words.size() == names.size()
+        // An option without a name that came or went would read as if the whole setting had.
+        return words.isEmpty()
+                        || words.size() == names.size()
+                        || old.containsKey("") != now.containsKey("")
                 ? shortened(before) + " -> " + shortened(after)
-                : String.join(" ", words);
+                : String.join(" and ", words);
     }
 
     /** Joins some items, and counts the rest. */

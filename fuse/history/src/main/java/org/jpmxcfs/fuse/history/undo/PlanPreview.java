@@ -135,7 +135,7 @@ public final class PlanPreview {
             return;
         }
         for (SettingChange setting : Disclosure.WITHOUT_SECRETS.of(change).settings()) {
-            items.add(new Item(label, SettingWords.of(change.key().kind(), setting)));
+            items.add(new Item(label, SettingWords.of(change.key(), setting)));
         }
     }
 

@@ -163,7 +163,7 @@ class FastExportTest {
         assertEquals(143, exported.index());
         assertEquals(7 + 2 + 2, exported.commitCount());
         assertEquals(
-                "vm 100 a: cores 9 -> 3, memory removed (was 512), name removed (was a)\n\nProgram: vim\nEntries: 139-143",
+                "vm 100 a: cores 9 -> 3, memory 512 -> default, name removed (was a)\n\nProgram: vim\nEntries: 139-143",
                 git(repository, "log", "-1", "--format=%B", "main").strip());
         assertEquals(
                 "storage a: created (dir)\nfile storage.cfg: created\nvm 100 a: cores 2 -> 9\n",

@@ -62,7 +62,7 @@ class ProxmoxUpgradeTest {
                         "storage dumps: disable set to 1",
                         "storage gl: dropped by Proxmox (retired in version 9)"),
                 bench.newestWords());
-        assertEquals(List.of("storage dumps: disable removed (was 1)"), bench.preview(save));
+        assertEquals(List.of("storage dumps: disable 1 -> default (0)"), bench.preview(save));
     }
 
     @Test
@@ -164,7 +164,7 @@ class ProxmoxUpgradeTest {
         for (long change : List.of(created, edited, assigned)) {
             assertContains("has retired HA groups); use HA rules", bench.refusal(change));
         }
-        assertEquals(List.of("ha 100: max_restart removed (was 3)"), bench.preview(tuned));
+        assertEquals(List.of("ha 100: max_restart 3 -> default"), bench.preview(tuned));
     }
 
     @ParameterizedTest

@@ -131,7 +131,7 @@ class HistoryViewTest {
         assertEquals(
                 """
                 ops@pve | vm 103 db: memory 4096 -> 512
-                ops@pve | vm 103 db: net0 bridge vmbr0 -> vmbr1 +tag=7
+                ops@pve | vm 103 db: net0 bridge vmbr0 -> vmbr1 and tag set to 7
                 vim | vm 103 db: scsi1 detached
                 vim | vm 103 db: cores 2 -> 4 (pending)
                 vim | storage nas: nodes +node3

@@ -21,6 +21,7 @@ public final class KnownSettings {
     private static final List<SettingRow> ROWS = parse(SettingTable.ROWS);
     private static final Set<String> BOOLEAN_OPTIONS =
             Set.copyOf(wordsOf(SettingTable.BOOLEAN_OPTIONS));
+    private static final Set<String> WITH_DEFAULT = Set.copyOf(wordsOf(SettingTable.WITH_DEFAULT));
     private static final Map<String, List<SettingRow>> BY_NAME = new HashMap<>();
 
     /** The rows whose names end in a star, the longer of two that overlap first. */
@@ -105,6 +106,21 @@ public final class KnownSettings {
     public static boolean mayAffectUsers(ObjectKind kind, String setting) {
         SettingRow row = of(kind, setting);
         return row.equals(SettingRow.UNKNOWN) || row.is(Trait.PLACE) || row.is(Trait.AVAILABILITY);
+    }
+
+    /** Whether a default takes the place of a setting that is absent, unlike that of a device. */
+    public static boolean hasDefault(ObjectKind kind, String setting) {
+        SettingRow row = of(kind, setting);
+        boolean isNumber = row.is(Trait.INTEGER) || row.is(Trait.DECIMAL);
+        return row.form() == ValueForm.BOOLEAN
+                || (isNumber && !row.is(Trait.PLACE))
+                || WITH_DEFAULT.contains(row.name())
+                || defaultOf(kind, setting).isPresent();
+    }
+
+    /** The value of that default; empty unless it is certain. */
+    public static Optional<String> defaultOf(ObjectKind kind, String setting) {
+        return Optional.ofNullable(SettingTable.DEFAULTS.get(kind.label() + " " + setting));
     }
 
     /** Whether an option inside a value is a boolean. */

@@ -182,6 +182,13 @@ public record SettingRow(
         return weak != null && List.of(weak.split(",", -1)).contains(value.orElse(UNSET));
     }
 
+    /** The value of an absent boolean option; only that of the protective one is known. */
+    public Optional<String> defaultOfOption(String option) {
+        return protectiveOption().equals(Optional.of(option))
+                ? Optional.of(isWeak(Optional.empty()) ? "0" : "1")
+                : Optional.empty();
+    }
+
     /** Whether the API accepts a value from root@pam only. */
     public boolean needsRoot(String value) {
         String unless = attributes.get("unless");

@@ -586,5 +586,33 @@ final class SettingTable {
     /** Options that count as one with another: a gateway only fits its address. */
     static final Map<String, String> COUPLED_OPTIONS = Map.of("gw", "ip", "gw6", "ip6");
 
+    /**
+     * What an absent setting means, by the label of its kind and its name. Only defaults that
+     * depend on no other setting belong here. They serve for wording, so an edit rebuilds no view.
+     */
+    static final Map<String, String> DEFAULTS =
+            Map.ofEntries(
+                    Map.entry("vm onboot", "0"),
+                    Map.entry("vm protection", "0"),
+                    Map.entry("ct onboot", "0"),
+                    Map.entry("ct protection", "0"),
+                    Map.entry("firewall enable", "0"),
+                    Map.entry("guest-firewall enable", "0"),
+                    Map.entry("node-firewall enable", "1"),
+                    Map.entry("job enabled", "1"),
+                    Map.entry("ha-rule disable", "0"),
+                    Map.entry("metric-server disable", "0"),
+                    Map.entry("replication disable", "0"),
+                    Map.entry("storage disable", "0"),
+                    Map.entry("storage nodes", "all"),
+                    Map.entry("zone nodes", "all"));
+
+    /** Settings other than booleans and numbers for which Proxmox has some default. */
+    static final String WITH_DEFAULT =
+            """
+            agent bios boot compress console cpu hotplug keyboard language machine mode ostype
+            scsihw state vga
+            """;
+
     private SettingTable() {}
 }
