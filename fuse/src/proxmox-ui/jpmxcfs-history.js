@@ -447,7 +447,7 @@
       return paragraph("This change is undone already.");
     } else if (!plan.steps.length) {
       const reason = reasonHtml(`The tab cannot undo this change${plan.reason ? `: ${plan.reason}` : ""}`);
-      const way = paragraph(`As root on ${plan.source}, this shows a preview and asks:`);
+      const way = paragraph(`As root on ${plan.source}, this previews the undo, or says what to do instead:`);
       return reason + way + commandHtml(plan.command);
     }
     const verbs = { created: " <ins>comes back</ins>", removed: " <del>is removed</del>" };
@@ -753,6 +753,11 @@
 
   // The dialog also shows a refusal, because a part of the change may still be undone.
   async function previewUndo(row, unmet, path, afterwards, showChange) {
+    // The route of its id has no guest now, or a later one.
+    if (row.guest && row.display && !row.display.link) {
+      tell(gettext("Undo"), [`The tab cannot undo this change: ${row.display.title} was destroyed later.`]);
+      return;
+    }
     const { source } = row;
     const names = row.choices ?? []; // an older daemon offers none
     const chosen = new Set(names.filter((name) => !unmet.some((need) => need.setting === name)));

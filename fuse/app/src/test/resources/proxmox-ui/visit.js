@@ -227,5 +227,9 @@
     grid.el.dom.dispatchEvent(new Event("scroll"));
     grid.el.dom.dispatchEvent(new Event("scroll"));
   });
+  await step("an edit of a guest that was destroyed later", [], async () => {
+    await grid.select(1);
+    grid.press("undo");
+  });
   log(`images: ${document.images.length}`);
 })();

@@ -282,16 +282,9 @@ public record HistoryTab(
             throw new RefusedException("there is no change " + number, "reload the list");
         }
         Change change = found.get();
-        if (change.head().takeover().isPresent()) {
-            return TabPlan.forShell(
-                    node,
-                    change,
-                    "it is the difference that a gap has left, which may mix several changes");
-        } else if (!allowed.showsAllOf(change)) {
-            return TabPlan.forShell(node, change, TabPlan.HIDDEN);
-        } else if (change.files().stream().anyMatch(ChangedFile::isOfGuest)) {
-            return TabPlan.forShell(
-                    node, change, "it has also changed the configuration of a guest");
+        Optional<String> obstacle = new UndoObstacle(user, allowed, view).of(change);
+        if (obstacle.isPresent()) {
+            return TabPlan.forShell(node, change, obstacle.get());
         }
         // Reasons and findings may name objects of any kind.
         String reason =

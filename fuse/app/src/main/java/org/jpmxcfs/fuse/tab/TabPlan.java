@@ -51,8 +51,10 @@ public record TabPlan(
         String command,
         boolean undone,
         String reason) {
-    static final String HIDDEN =
-            "the change involves a secret, a file that is not made up of settings, or an object that you have no permission to see";
+    private static final String OTHER_OBJECT =
+            "the undo would also edit an object that is not part of this change";
+    private static final String HIDDEN =
+            "the undo would edit an object that you have no permission to see";
 
     /** The fields are as in {@link TabChanges.Row}. */
     public record Edit(
@@ -108,7 +110,7 @@ public record TabPlan(
             } catch (NoRequestException noWay) {
                 boolean isShown =
                         change.files().stream().anyMatch(file -> file.path().equals(action.path()));
-                return forShell(source, change, isShown ? noWay.getMessage() : HIDDEN);
+                return forShell(source, change, isShown ? noWay.getMessage() : OTHER_OBJECT);
             }
             for (RequestPlanner.Step step : own) {
                 if (!shown.contains(step.change().key().withSection(""))
@@ -121,9 +123,12 @@ public record TabPlan(
                     ObjectFile.changes(action.path(), action.present(), action.wanted())) {
                 if (object.key().isBuiltIn() && object.effect() == Effect.REMOVED) {
                     continue;
-                } else if (!shown.contains(object.key().withSection(""))
-                        || !AllowList.showsValues(object)) {
-                    return forShell(source, change, HIDDEN);
+                } else if (!shown.contains(object.key().withSection(""))) {
+                    return forShell(source, change, OTHER_OBJECT);
+                }
+                Optional<String> masked = UndoObstacle.maskedValueIn(object);
+                if (masked.isPresent()) {
+                    return forShell(source, change, masked.get());
                 }
                 ObjectKey key = object.key();
                 boolean isEdit = object.effect() == Effect.CHANGED;

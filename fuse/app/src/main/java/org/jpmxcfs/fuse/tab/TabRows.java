@@ -42,7 +42,7 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
  * would tell what is hidden.
  */
 record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query) {
-    private static final String CHANGED = "changed";
+    static final String CHANGED = "changed";
     private static final String CREATED = "created";
     private static final String UNREADABLE = " (content is redacted or unreadable)";
 
@@ -214,12 +214,7 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
         boolean isRemoved = object.file().effect() == Effect.REMOVED;
         object.sections().forEach(section -> settings.addAll(settingsOf(section, isRemoved)));
         settings.removeIf(setting -> !query.wantsSetting(setting.name()));
-        String action =
-                ACTIONS.stream()
-                        .filter(entry -> object.has(entry.getKey()))
-                        .map(Map.Entry::getValue)
-                        .findFirst()
-                        .orElseGet(() -> plainAction(object));
+        String action = actionOf(object);
         if (object.key().kind().isGuest() && !action.equals(CHANGED)) {
             settings.removeIf(setting -> KnownSettings.ofGuest(setting.name()).is(Trait.GENERATED));
         }
@@ -272,7 +267,7 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                 new Display(
                         InterfaceWords.title(object),
                         shortened(part.description())
-                                + (isUnreadable(head, object) ? UNREADABLE : ""),
+                                + (isUnreadable(view, head, object) ? UNREADABLE : ""),
                         part.mark().map(ChangeMark::label).orElse(""),
                         isGone(object) ? null : key.name(),
                         mentions(head, object)));
@@ -303,7 +298,8 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
     }
 
     /** Whether the row lacks the settings that a change of this file usually has. */
-    private boolean isUnreadable(ChangeHead head, ChangedObject object) throws IOException {
+    static boolean isUnreadable(HistoryView view, ChangeHead head, ChangedObject object)
+            throws IOException {
         String path = object.file().path();
         return object.sections().isEmpty()
                 && ObjectFile.hasObjects(path)
@@ -324,6 +320,14 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                         .filter(Event.CleanedUp.class::isInstance)
                         .flatMap(event -> ((Event.CleanedUp) event).cause().stream());
         return Stream.concat(undone, causes).map(ChangeName::toString).distinct().toList();
+    }
+
+    static String actionOf(ChangedObject object) {
+        return ACTIONS.stream()
+                .filter(entry -> object.has(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElseGet(() -> plainAction(object));
     }
 
     private static String plainAction(ChangedObject object) {

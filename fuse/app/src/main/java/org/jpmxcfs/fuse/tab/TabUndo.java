@@ -83,13 +83,15 @@ public record TabUndo(
             GuestUpdate update, SettingChange change, TabUser user) {
         ObjectKind kind = update.present().key().kind();
         String name = change.name();
-        if (update.changesSlot() || update.exchangesDisk()) {
-            return Optional.of(
-                    "the undo would move a volume to another disk slot, or replace one volume with another");
+        if (update.changesSlot()) {
+            return Optional.of("the undo would move a volume to another disk slot");
+        } else if (update.exchangesDisk()) {
+            return Optional.of("the undo would replace one volume with another");
         } else if (!GuestUpdate.isForApi(change) || !Disclosure.TAB.shows(kind, name)) {
             return Optional.of(
-                    name
-                            + " is a secret or unknown setting, or cannot be set through Proxmox's API");
+                    Disclosure.TAB.of(kind, change).equals(change)
+                            ? "Proxmox's API cannot set " + name
+                            : UndoObstacle.ofMasked(kind, name));
         }
         SettingRow row = KnownSettings.of(kind, name);
         boolean needsRoot =

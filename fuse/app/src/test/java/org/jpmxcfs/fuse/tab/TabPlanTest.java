@@ -22,6 +22,8 @@ import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterEach;
@@ -119,13 +121,16 @@ class TabPlanTest {
                     jobs.cfg; vzdump: j~ protected 1; vzdump: j; protected only together with storage
                     storage.cfg; dir: aa~ path /a; dir: aa~ path /b; path cannot be reverted safely
                     storage.cfg; # mine~dir: aa; # mine~dir: aa~ disable; storage.cfg contains, now or after the undo, a comment
-                    datacenter.cfg; http_proxy: http://a:SECRET@b; keyboard: de; a secret
-                    datacenter.cfg; new-option: SECRET; keyboard: de; no permission to see
+                    datacenter.cfg; http_proxy: http://a:SECRET@b; keyboard: de; the setting http_proxy holds a secret
+                    datacenter.cfg; new-option: SECRET; keyboard: de; the setting new-option is unknown
                     firewall/100.fw; [RULES]~IN DROP~OUT DROP; [RULES]~IN ACCEPT~OUT ACCEPT; several edits of a firewall
                     firewall/100.fw; [OPTIONS]~enable: 1; [OPTIONS]~enable: 0~[RULES]~IN DROP; several edits of a firewall
                     firewall/100.fw; [RULES]~IN DROP -source dc/gone; [RULES]~IN DROP -source dc/gone~OUT DROP; would ignore or misread
-                    nodes/node1/qemu-server/100.conf; name: a; name: b; the configuration of a guest
-                    priv/storage/nas.pw; ''; ''; a secret
+                    nodes/node1/qemu-server/100.conf; name: a; name: b; VM 100 (b), which has to be undone separately
+                    priv/storage/nas.pw; ''; ''; the password of Storage nas
+                    priv/storage/nas.enc; a; b; a key or secret (Storage nas)
+                    priv/shadow.cfg; bob:SECRET:; bob:SECRET2:; the password of User bob@pve
+                    nodes/node1/pve-ssl.pem; a; b; pve-ssl.pem, but no setting
                     """)
     void shouldGiveTheReasonAndTheCommandWhereItHasNoRequests(
             String path, String before, String after, String reason) throws IOException {
@@ -330,6 +335,54 @@ class TabPlanTest {
         assertFalse(refusal(ofPool, pool).getMessage().contains("SECRET"));
         assertEquals(2, history.tab().plan(AUDITOR, both).steps().size());
         assertFalse(history.tab().plan(ofPool, both).toString().contains("SECRET"));
+    }
+
+    @Test
+    void shouldSayWhatHappenedToAGuest() throws IOException {
+        ClusterStory story = history.story();
+        String moved = ClusterStory.vm("node2", 100);
+        history.save("a@pve", WEB, "cipassword: SECRET\n");
+        long migration =
+                story.later(story.task("a@pve", "qmigrate 100")).move(WEB, moved).lastIndex();
+        String whilePresent = history.tab().plan(AUDITOR, migration).reason();
+        long destruction =
+                story.later(story.task("a@pve", "qmdestroy 100")).delete(moved).lastIndex();
+
+        assertEquals("VM 100 (web) was migrated, which is not an edit of settings", whilePresent);
+        assertEquals(
+                "VM 100 (web) was destroyed later",
+                history.tab().plan(AUDITOR, migration).reason());
+        assertEquals(
+                "it destroyed VM 100 (web), and the tab cannot restore a guest",
+                history.tab().plan(AUDITOR, destruction).reason());
+        assertEquals("there is no change " + migration, refusal(OWNER, migration).reason());
+    }
+
+    @Test
+    void shouldSayThatTheContentIsRedacted() throws IOException {
+        long change = history.save("a@pve", WEB, Names.ofBytes(RemovedContent.ofSize(80)));
+
+        String reason = history.tab().plan(OWNER, change).reason();
+
+        assertTrue(reason.endsWith(" is redacted or unreadable"), reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "priv/shadow.cfg, bob:x:",
+        "user.cfg, pool:p::::",
+        "nodes/node1/qemu-server/101.conf, name: db",
+        "notes.txt, a"
+    })
+    void shouldGiveTheSameReasonWhateverIsHidden(String path, String line) throws IOException {
+        ClusterStory story = history.story();
+        story.later(story.task("a@pve", "qmconfig 100"))
+                .save(FIREWALL, "[RULES]\nIN DROP\n")
+                .save(path, line + "\n");
+
+        assertEquals(
+                "it also changed something that you have no permission to see",
+                history.tab().plan(OWNER, story.lastIndex()).reason());
     }
 
     private RefusedException refusal(TabUser user, long change) {

@@ -168,6 +168,18 @@ class TabUndoTest {
                 refusal(OWNER, 100, change));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "cipassword, the setting cipassword holds a secret",
+        "new-option, the setting new-option is unknown to the tab"
+    })
+    void shouldGiveOneReasonForAMaskedSetting(String name, String reason) throws IOException {
+        history.save("a@pve", WEB, name + ": a\n");
+        long change = history.save("a@pve", WEB, name + ": b\n");
+
+        assertEquals(reason, history.tab().undo(OWNER, 100, change, List.of()).reason());
+    }
+
     @Test
     void shouldRefuseNumbersOfOtherGuestsAndOfAnEarlierOne() throws IOException {
         history.save("a@pve", WEB, "cores: 1\n");
