@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
-import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
@@ -540,9 +539,16 @@ public final class Timeline implements AutoCloseable {
 
     /** The entry that ends a gap, if the tree after this earlier entry is lost with it. */
     private OptionalLong endOfGapWith(long index) throws IOException {
-        RecordPosition near = isArchive() ? null : historyIndex.placeBehind(checkpointUpTo(index));
-        try (JournalReader reader = entries.reader(index, near)) {
+        long checkpoint = checkpointUpTo(index);
+        // A gap of an archive can span intact segments, so this reads all that a replay would.
+        try (JournalReader reader =
+                isArchive()
+                        ? entries.reader(Math.min(checkpoint + 1, index))
+                        : entries.reader(index, historyIndex.placeBehind(checkpoint))) {
             Entry entry = reader.next();
+            while (entry != null && entry.index() < index) {
+                entry = reader.next();
+            }
             if (reader instanceof ArchivedEntries.Reader archived && archived.lack().isPresent()) {
                 return entry.index() > index
                         ? OptionalLong.of(entry.index())
