@@ -208,7 +208,7 @@ class RetentionTest {
     @Test
     @Tag("slow")
     void shouldDropNothingThatTheDatabaseDoesNotHold() throws Exception {
-        try (StoredNode node = StoredNode.open(dataDir)) {
+        try (StoredNode node = StoredNode.withoutTimedFlush(dataDir)) {
             // given
             node.write("a", 900);
             // when
@@ -216,6 +216,49 @@ class RetentionTest {
             // then
             assertTrue(node.journal.firstIndex() <= node.materializer.flushedIndex() + 1);
         }
+    }
+
+    @Test
+    void shouldDropNothingThatTheBaseLacksWhenTheNodeStops() throws Exception {
+        try (StoredNode node = StoredNode.open(dataDir)) {
+            Retention retention = retentionWithExpiredSegment(node);
+
+            retention.close();
+            retention.drop();
+
+            assertEquals(0, base().appliedIndex());
+            assertEquals(1, node.journal.firstIndex());
+        }
+    }
+
+    @Test
+    void shouldNotRelyOnTheBaseOfAnotherJournal(@TempDir Path otherDir) throws Exception {
+        String digest;
+        try (StoredNode node = StoredNode.open(dataDir);
+                StoredNode other = StoredNode.open(otherDir)) {
+            // given
+            Retention retention = retentionWithExpiredSegment(node);
+            other.write("foreign", 20);
+            other.materializer.copyTo(node.data().base());
+            // when
+            assertTrue(retention.drop());
+            digest = node.digest();
+        }
+        // then
+        Files.delete(dataDir.resolve("config.db"));
+        try (StoredNode rebuilt = StoredNode.open(dataDir)) {
+            assertEquals(digest, rebuilt.digest());
+        }
+    }
+
+    private Retention retentionWithExpiredSegment(StoredNode node) throws IOException {
+        node.write("old", 10);
+        node.journal.endSegment();
+        node.create("new");
+        node.materializer.flush();
+        Retention retention = retention(node);
+        pass(Duration.ofDays(2));
+        return retention;
     }
 
     @Test

@@ -21,6 +21,8 @@ import org.jpmxcfs.fuse.data.SmallDisk;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -87,15 +89,7 @@ class ScarceSpaceTest {
         try (SmallDisk disk = SmallDisk.tmpfs(directory, 96);
                 StoredNode node = StoredNode.open(disk.path());
                 Retention retention = retention(node)) {
-            rewrite(node, "notes", 6);
-            node.write("notes", "short");
-            node.write("user.cfg", GRANT);
-            node.archiveAll();
-            node.archive.protection().storeTrees(() -> false);
-            node.journal.endSegment();
-            node.write("small", "text");
-            node.materializer.flush();
-            node.dropJournalUpTo(node.lastIndex());
+            leaveHistoryToArchive(node);
             long archiveBytes = node.archive.diskBytes();
             DiskLimits.setObserver(node.data(), isObserver);
             Files.delete(node.data().journal().resolve(".queue/reserve"));
@@ -115,6 +109,38 @@ class ScarceSpaceTest {
                     assertFalse(past.changesOf("user.cfg").isEmpty());
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldGiveUpArchivedChangesOnlyOnceWhileAnotherProgramTakesTheFreedSpace()
+            throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path())) {
+            // given
+            leaveHistoryToArchive(node);
+            Retention retention = retention(node);
+            node.journal.setSpaceCheck(
+                    () -> {
+                        assertDoesNotThrow(retention::drop);
+                        assertDoesNotThrow(disk::fill);
+                    });
+            Files.delete(node.data().journal().resolve(".queue/reserve"));
+            disk.fill();
+            long archiveBytes = node.archive.diskBytes();
+            byte[] content = new byte[500_000];
+            random.nextBytes(content);
+            Executable save =
+                    () -> node.submit(new Mutation.Write(Location.of("small"), 0, content));
+
+            // when
+            assertThrows(AssertionError.class, save);
+            long left = node.archive.diskBytes();
+            assertThrows(AssertionError.class, save);
+
+            // then
+            assertTrue(left > 0 && left < archiveBytes, left + " of " + archiveBytes);
+            assertEquals(left, node.archive.diskBytes());
         }
     }
 
@@ -200,6 +226,18 @@ class ScarceSpaceTest {
 
             assertTrue(node.archive.state().isPresent());
         }
+    }
+
+    private void leaveHistoryToArchive(StoredNode node) throws IOException {
+        rewrite(node, "notes", 6);
+        node.write("notes", "short");
+        node.write("user.cfg", GRANT);
+        node.archiveAll();
+        node.archive.protection().storeTrees(() -> false);
+        node.journal.endSegment();
+        node.write("small", "text");
+        node.materializer.flush();
+        node.dropJournalUpTo(node.lastIndex());
     }
 
     private void archiveGrantAmidStatus(StoredNode node) throws IOException {
