@@ -142,6 +142,18 @@ class TabFilterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"bob@ldap, 1", "bob@ldap!ci, 1", "bob@ldap2, 0"})
+    void shouldShowUsersTheirOwnNameAndTokensButNoNameThatBeginsAlike(String author, int count)
+            throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            node.save(author, TabStory.WEB, "cores: 1\n");
+            TabUser user = TabStory.user("bob@ldap", "/=Sys.Audit /vms/100=VM.Audit");
+
+            assertEquals(count, summaries(node, user, searching("bob", false)).size());
+        }
+    }
+
     @Test
     void shouldListOnlyMarkedRows() throws IOException {
         try (TabStory node = TabStory.in(directory)) {

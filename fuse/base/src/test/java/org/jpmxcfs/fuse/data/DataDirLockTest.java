@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
@@ -138,7 +139,7 @@ class DataDirLockTest {
     void shouldIgnoreALockOnTheDirectory() throws Exception {
         // given
         DataDirectory data = new DataDirectory(dir);
-        int other = Libc.lock(dir.toString()).orElseThrow();
+        int other = Libc.lockOrFail(dir.toString()).orElseThrow();
         assertFalse(DataDirLock.isTaken(data));
 
         // when
@@ -154,6 +155,18 @@ class DataDirLockTest {
         assertTrue(DataDirLock.isTakenByPmxcfs(data));
         Libc.close(pmxcfs);
         Libc.close(other);
+    }
+
+    @Test
+    void shouldBeTakenAlsoForAUserWhoCannotOpenTheLockOfPmxcfs() throws Exception {
+        DataDirectory data = new DataDirectory(dir);
+        int pmxcfs = Libc.lockPrivate(data.lockFile()).orElseThrow();
+
+        Files.setPosixFilePermissions(data.lockFile(), Set.of());
+        boolean isTaken = DataDirLock.isTaken(data);
+        Libc.close(pmxcfs);
+
+        assertTrue(isTaken);
     }
 
     @Test

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.node.MachineAccess.Asked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -40,6 +42,17 @@ class MachineAccessTest {
 
         assertEquals(isOwn ? ALL : MachineAccess.NONE, access, daemon);
         assertEquals(isOwn, access.archivesSamples(), daemon);
+    }
+
+    @Test
+    void shouldTakeOnlyADaemonOfRootForTheMachinesOwn() {
+        Asked nothing = new Asked(Engine.AUTO, Optional.empty(), Optional.empty(), false);
+
+        MachineAccess access =
+                MachineAccess.of(
+                        Optional.of(Path.of("/etc/pve")), DataDirectory.OF_SYSTEM, nothing);
+
+        assertEquals(DaemonUser.CURRENT.isRoot() ? ALL : MachineAccess.NONE, access);
     }
 
     @ParameterizedTest
