@@ -92,7 +92,9 @@ class DbCommandTest {
         Path node = dir.resolve("node");
         makeNode(node);
         Path database = node.resolve("config.db");
-        int lock = Libc.lock(Files.createFile(node.resolve(".pmxcfs.lockfile")) + "").orElseThrow();
+        int lock =
+                Libc.lockOrFail(Files.createFile(node.resolve(".pmxcfs.lockfile")) + "")
+                        .orElseThrow();
         try (Connection pmxcfs = DriverManager.getConnection("jdbc:sqlite:" + database);
                 Statement statement = pmxcfs.createStatement()) {
             statement.execute("PRAGMA locking_mode=EXCLUSIVE"); // any other connection fails

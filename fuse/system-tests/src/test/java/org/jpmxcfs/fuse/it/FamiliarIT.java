@@ -54,7 +54,10 @@ class FamiliarIT {
         // The lock lasts until the last thread of the killed process has closed its files.
         String lockFile = daemon.data(".pmxcfs.lockfile").toString();
         int lock =
-                Polling.until(CommandRun.LIMIT, () -> Libc.lock(lockFile), OptionalInt::isPresent)
+                Polling.until(
+                                CommandRun.LIMIT,
+                                () -> Libc.lockOrFail(lockFile),
+                                OptionalInt::isPresent)
                         .orElseThrow();
         try {
             refused = daemon.tryStart();

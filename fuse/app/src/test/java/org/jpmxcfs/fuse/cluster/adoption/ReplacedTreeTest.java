@@ -116,7 +116,7 @@ class ReplacedTreeTest {
         Path aside = nodeWithGuest("killed/before-join.2026-01-01T000000Z").path();
         note(data, aside);
         Path lock = Files.createFile(aside.resolve(".pmxcfs.lockfile"));
-        int descriptor = Libc.lock(lock.toString()).orElseThrow();
+        int descriptor = Libc.lockOrFail(lock.toString()).orElseThrow();
 
         // when
         UserException refused = assertThrows(UserException.class, () -> guests(data));

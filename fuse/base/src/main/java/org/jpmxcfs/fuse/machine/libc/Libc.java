@@ -356,17 +356,8 @@ public final class Libc {
     /**
      * Locks a file or directory by flock(2) without waiting. The JDK locks by fcntl(2), which
      * programs that use flock(2) do not see. Returns the descriptor that holds the lock; empty if
-     * another process has it, or the file cannot be opened or locked.
+     * another process has it.
      */
-    public static OptionalInt lock(String file) {
-        try {
-            return lockOrFail(file);
-        } catch (IOException notLocked) {
-            return OptionalInt.empty();
-        }
-    }
-
-    /** As {@link #lock}, but empty only if another process has the lock. */
     public static OptionalInt lockOrFail(String file) throws IOException {
         int access = Files.isDirectory(Path.of(file)) ? O_RDONLY : O_RDWR; // NFS needs a writer
         int descriptor = FUNCTIONS.open(file, access | O_CLOEXEC);
