@@ -42,10 +42,20 @@ import picocli.CommandLine.Help;
  * @param commands classes with {@link Command}, in the order of the help
  */
 record HelpSection(String heading, List<Class<?>> commands) {
+    /** The help also lists {@code cluster demo} here. */
+    private static final HelpSection FIRST =
+            section(
+                    "Getting started",
+                    MountCommand.class,
+                    UmountCommand.class,
+                    ReplayCommand.class,
+                    LogCommand.class);
+
     private static final List<HelpSection> ALL =
             List.of(
+                    FIRST,
                     section(
-                            "History",
+                            "History and undo",
                             ObserveCommand.class,
                             HistoryCommand.class,
                             BlameCommand.class,
@@ -66,19 +76,13 @@ record HelpSection(String heading, List<Class<?>> commands) {
                             DriftCommand.class,
                             ApplyCommand.class),
                     section(
-                            "File system",
-                            ServiceCommand.class,
-                            MountCommand.class,
-                            UmountCommand.class,
+                            "Nodes and clusters",
                             StatusCommand.class,
-                            HealthCommand.class),
-                    section("Cluster", ClusterCommand.class, NodeCommand.class, LogCommand.class),
-                    section(
-                            "Repair",
-                            DbCommand.class,
-                            JournalCommand.class,
-                            ReplayCommand.class,
-                            StrayCommand.class));
+                            HealthCommand.class,
+                            ServiceCommand.class,
+                            ClusterCommand.class,
+                            NodeCommand.class),
+                    section("Repair", DbCommand.class, JournalCommand.class, StrayCommand.class));
 
     /** The heading of the commands that are methods of {@link Main}. */
     private static final String DEVELOPMENT = "Development";
@@ -108,12 +112,20 @@ record HelpSection(String heading, List<Class<?>> commands) {
                     listed.put(name, remaining.remove(name));
                 }
             }
+            if (section.equals(FIRST)) {
+                listed.put(
+                        "cluster demo",
+                        program.subcommands().get("cluster").subcommands().get("demo"));
+            }
             text.append(render(program, section.heading, listed));
         }
         return text + render(program, DEVELOPMENT, remaining);
     }
 
     private static String render(Help program, String heading, Map<String, Help> commands) {
-        return commands.isEmpty() ? "" : "\n" + heading + ":\n" + program.commandList(commands);
+        Map<String, String> rows = new LinkedHashMap<>();
+        commands.forEach(
+                (name, help) -> rows.put(name, help.commandSpec().usageMessage().description()[0]));
+        return rows.isEmpty() ? "" : "\n" + heading + ":\n" + program.createTextTable(rows);
     }
 }

@@ -33,8 +33,10 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "jpmxcfs",
         description = {
-            "Show who changed what in a Proxmox VE cluster, and undo it.",
-            "jpmxcfs runs beside pmxcfs ('observe'), or serves /etc/pve in its place ('service')."
+            "A replicated file system on an event log, compatible with Proxmox's pmxcfs.",
+            "Each change is appended to a journal, so you can replay, inspect and undo it.",
+            "On Proxmox VE, it runs beside pmxcfs ('observe') or in its place ('service').",
+            "In a checkout of the sources, 'bench/run' lists the benchmarks."
         },
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
@@ -44,7 +46,14 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         usageHelpAutoWidth = true,
         footerHeading = "%nExamples:%n",
-        footer = {"  jpmxcfs observe --install", "  jpmxcfs history", "  jpmxcfs undo kqzmtwbr"})
+        footer = {
+            "  jpmxcfs mount /tmp/pve --data-dir=/tmp/pve-data",
+            "  jpmxcfs replay --to=now --into=/tmp/replayed.db",
+            "  jpmxcfs log --follow",
+            "  jpmxcfs cluster demo /tmp/demo",
+            "  jpmxcfs history",
+            "  jpmxcfs undo kqzmtwbr"
+        })
 public final class Main implements CommandHost.Program {
     /** Runs one command and exits: 0 when done, 1 when it failed, 2 when it was used wrongly. */
     public static void main(String[] args) throws IOException {
@@ -93,6 +102,7 @@ public final class Main implements CommandHost.Program {
             addAllCommands(line);
         }
         return Converters.register(line)
+                .setHelpFactory(OrderedHelp::new)
                 .setOut(new LineWriter(out))
                 .setErr(new LineWriter(err))
                 .setParameterExceptionHandler(errors)

@@ -55,7 +55,8 @@ class CompletionTest {
         "mount --engine r, raft",
         "cluster switch-engine r, raft",
         "cluster switch-engine l, ''",
-        "rep, ''",
+        "rep, replay",
+        "db ba, ''",
         "restore --u, ''",
         "pack, ''"
     })

@@ -37,7 +37,7 @@ class GoldenHelpTest {
         hidden.removeAll(CommandNames.shown());
         String page = Files.readString(Path.of("../../docs/reference.md"));
 
-        assertTrue(hidden.contains("replay"), hidden::toString);
+        assertTrue(hidden.contains("db backup"), hidden::toString);
         hidden.forEach(command -> assertTrue(page.contains("`" + command), command));
     }
 
@@ -56,7 +56,7 @@ class GoldenHelpTest {
         }
 
         assertEquals(
-                List.of("observe", "mount", "umount", "db edit", "package", "test"), withoutJson);
+                List.of("mount", "umount", "observe", "db edit", "package", "test"), withoutJson);
     }
 
     @Test
@@ -71,6 +71,9 @@ class GoldenHelpTest {
         String[] wrongUses = {
             "",
             "mont",
+            "demo /tmp/demo",
+            "remove",
+            "backup",
             "status --jsn",
             "status a b",
             "umount /nonexistent/dir",

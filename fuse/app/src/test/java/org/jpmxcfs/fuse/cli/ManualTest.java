@@ -33,6 +33,7 @@ class ManualTest {
 
         assertTrue(mount.contains("jpmxcfs\\-mount \\- mount the file system; return"), mount);
         assertTrue(mount.contains("(default: 1m;"), mount);
+        assertTrue(mount.contains("\nAdvanced:\n"), mount);
         assertTrue(mount.contains("\\-f, \\-\\-foreground"), mount);
         assertTrue(mount.contains("jpmxcfs mount /mnt/pve"), mount);
         pages.values().forEach(page -> assertTrue(!page.contains("${"), page));

@@ -33,7 +33,7 @@ import picocli.CommandLine.Mixin;
             "Exit status: 0 all is well, 1 warning, 2 critical (also when nothing is mounted),"
                     + " 3 unknown (this user may not read the status)."
         },
-        footer = "  jpmxcfs health /etc/pve --json")
+        footer = "  jpmxcfs health --mount=/etc/pve --json")
 public final class HealthCommand extends PrintingCommand implements ReadingCommand {
     @Mixin private NodeMountOption mountPoint;
     @Mixin private DataDirOption dataDir;

@@ -147,7 +147,8 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
             names = "--add",
             paramLabel = "TEXT",
             description =
-                    "Add this line to the log of all nodes, with --priority or as a notice. Needs root.")
+                    "Add this line to the log of all nodes, with --priority or as a notice."
+                            + " Run it as the user of the daemon.")
     private String added;
 
     private final Terminal terminal = Terminal.ofOutput();

@@ -57,6 +57,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "mount",
+        abbreviateSynopsis = true,
         description = {
             "Mount the file system; return when it answers.",
             "On a witness or standby of a cluster, serve the cluster without a mount.",

@@ -18,14 +18,14 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "replay",
-        hidden = true,
         description = {
-            "Rebuild a past tree from the journal, as files or as a database.",
-            "Another form of 'jpmxcfs restore / --at=CHANGE|TIME --into=DIR|FILE.db'."
+            "Rebuild the tree from the journal, as files or as a database.",
+            "It writes a copy, as 'jpmxcfs restore / --into' does, and needs no daemon. A node whose"
+                    + " config.db is damaged replays its journal by itself at the next mount."
         },
         footer = {
-            "  jpmxcfs replay --to='yesterday 9:00' --into=/root/then",
-            "  jpmxcfs replay --to=1000 --into=/root/then.db"
+            "  jpmxcfs replay --to='yesterday 9:00' --into=/tmp/then",
+            "  jpmxcfs replay --to=now --into=replayed.db --data-dir=/tmp/pve-data"
         })
 public final class ReplayCommand extends PrintingCommand {
     @Mixin private NodeDirOption dataDir;

@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
+        customSynopsis = "jpmxcfs status [-hV] [--json] [--watch] [MOUNTPOINT]",
         description = {
             "Show the status of a mount and its daemon, or list all mounts.",
             "Without MOUNTPOINT or --mount, it lists all mounts of this machine."

@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "umount",
+        customSynopsis = "jpmxcfs umount [-hV] [--lazy] [MOUNTPOINT]",
         description = "Unmount, and wait until the daemon has stored everything and stopped.",
         footer = "  jpmxcfs umount /mnt/pve")
 public final class UmountCommand extends PrintingCommand {

@@ -68,7 +68,8 @@ public final class ServiceOptions {
             converter = Converters.ToTimeOfDay.class,
             description =
                     "Mail root the changes and the new findings of 'jpmxcfs check' each day at this"
-                            + " time, unless there are none. One node of a cluster sends it (default: off).")
+                            + " time, unless there are none. Give it to only one observer; nodes"
+                            + " that jpmxcfs serves agree on one sender (default: off).")
     private LocalTime dailyMail;
 
     @Option(

@@ -53,9 +53,22 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
         boolean wantsCommand = !trouble.getCommandLine().getSubcommands().isEmpty();
         String kind =
                 unmatched.isUnknownOption() ? "option" : wantsCommand ? "command" : "argument";
-        String line = "unknown " + kind + " '" + unmatched.getUnmatched().get(0) + "'";
-        List<String> alike = unmatched.getSuggestions();
-        return alike.isEmpty() ? line : line + " (did you mean '" + alike.get(0) + "'?)";
+        String word = unmatched.getUnmatched().get(0);
+        String line = "unknown " + kind + " '" + word + "'";
+        List<String> nested = nestedCommands(trouble.getCommandLine(), word);
+        List<String> alike =
+                nested.isEmpty() ? unmatched.getSuggestions().stream().limit(1).toList() : nested;
+        return alike.isEmpty()
+                ? line
+                : line + " (did you mean '" + String.join("' or '", alike) + "'?)";
+    }
+
+    /** The commands with this name one level further down: {@code cluster demo} for "demo". */
+    private static List<String> nestedCommands(CommandLine command, String name) {
+        return command.getSubcommands().values().stream()
+                .filter(group -> group.getHelp().subcommands().containsKey(name))
+                .map(group -> group.getCommandName() + " " + name)
+                .toList();
     }
 
     private static void print(PrintWriter err, String line) {

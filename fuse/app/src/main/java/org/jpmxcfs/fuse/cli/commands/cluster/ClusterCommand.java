@@ -352,7 +352,7 @@ public final class ClusterCommand extends CommandGroup {
                 "Run it on the leader. The member with the most complete journal takes over; "
                         + "changes wait briefly, and none is lost. Stopping the node does the same."
             },
-            footer = "  jpmxcfs cluster move-leader /etc/pve")
+            footer = "  jpmxcfs cluster move-leader")
     void moveLeader(@Mixin NodeMountOption mountPoint, @Mixin JsonOption json)
             throws UserException {
         LiveMount mount = LiveMount.served(mountPoint.path());

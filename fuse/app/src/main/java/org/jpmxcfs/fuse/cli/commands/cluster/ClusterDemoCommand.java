@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "demo",
         description = {
-            "Start a cluster of three nodes on this machine, to try replication.",
+            "Start a cluster of three nodes on this machine.",
             "The nodes are mounted at DIR/node1 to DIR/node3, listen only on loopback, and keep all"
                     + " their files in DIR. Run the command again to start the nodes that are down."
         },

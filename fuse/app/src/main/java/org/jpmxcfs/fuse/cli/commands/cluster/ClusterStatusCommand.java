@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
         name = "status",
         description = "Show every member of the cluster as this node sees it.",
         footer = {
-            "  jpmxcfs cluster status /mnt/pve",
-            "  jpmxcfs cluster status /mnt/pve --verify --json"
+            "  jpmxcfs cluster status",
+            "  jpmxcfs cluster status --mount=/mnt/pve --verify --json"
         })
 public final class ClusterStatusCommand extends PrintingCommand implements ReadingCommand {
     private static final Duration VERIFIED_WITHIN = Duration.ofSeconds(60);

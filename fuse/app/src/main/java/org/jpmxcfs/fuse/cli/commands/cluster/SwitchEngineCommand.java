@@ -45,8 +45,9 @@ import picocli.CommandLine.Parameters;
         name = "switch-engine",
         description = {
             "Change the engine of a running cluster: Corosync or Raft.",
-            "All nodes must be online and run jpmxcfs. Mounts stay, and changes wait for up to"
-                    + " 3 s. Corosync can keep running for other programs."
+            "All nodes must be online and run jpmxcfs. Mounts stay. Writes wait for a few"
+                    + " seconds, and fail if the switch takes more than 10 s."
+                    + " Corosync can keep running for other programs."
         },
         footer = {
             "  jpmxcfs cluster switch-engine raft --dry-run",
