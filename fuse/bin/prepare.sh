@@ -117,11 +117,13 @@ runs_tests_of() {
     [[ $chosen =~ ,($modules), ]]
 }
 
-# Installs what the command in the arguments needs and the machine lacks.
+# Installs what the machine lacks for the command in $2 and on. $1 is the program of Java that it needs: java, or javac
+# together with Maven.
 install_missing() {
-    local missing=()
-    find_java javac || missing+=('to build and run|openjdk-17-jdk-headless|openjdk-21-jdk-headless|default-jdk-headless')
-    command -v mvn >/dev/null || missing+=('to build|maven')
+    local missing=() program=$1
+    shift
+    find_java "$program" || missing+=('to build and run|openjdk-17-jdk-headless|openjdk-21-jdk-headless|default-jdk-headless')
+    [[ $program == java ]] || command -v mvn >/dev/null || missing+=('to build|maven')
     if [[ ${1:-} == mount || ${*:1:2} == 'cluster demo' ]]; then
         has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
         ((EUID == 0)) || command -v fusermount >/dev/null || missing+=('to mount without root|fuse3')
@@ -266,10 +268,14 @@ build() {
 }
 
 prepare() {
-    install_missing "$@"
-    find_java javac || die "no Java 17 or newer was found after the installation: set JAVA_HOME"
+    local program=java
     # Maven sets JPMXCFS_BUILT when it runs the program that it has just built.
-    [[ ${1:-} == test || -n ${JPMXCFS_BUILT:-} ]] || ! build_is_old || build
+    if [[ ${1:-} == test ]] || { [[ -z ${JPMXCFS_BUILT:-} ]] && build_is_old; }; then
+        program=javac
+    fi
+    install_missing "$program" "$@"
+    find_java "$program" || die "no Java 17 or newer was found after the installation: set JAVA_HOME"
+    [[ $program == java || ${1:-} == test ]] || build
 }
 
 # --- commands of a checkout ---------------------------------------------------------------------

@@ -559,6 +559,63 @@ class LauncherTest {
         assertEquals(2, Files.readAllLines(tries).size());
     }
 
+    @Test
+    void shouldRefuseASystemThatIsNotLinux() throws Exception {
+        String mac = "uname() { echo Darwin; }; export -f uname; OSTYPE=darwin24 ";
+
+        String said = bash(mac + dir.resolve("share/jpmxcfs") + " mount; echo $?");
+
+        assertTrue(said.matches("jpmxcfs: .* needs Linux, and this system is Darwin; .*\n1"), said);
+    }
+
+    @Test
+    void shouldAdviseALinkIfItWasCopiedAlone() throws Exception {
+        Files.delete(dir.resolve("share/jpmxcfs.jar"));
+
+        CommandRun run = launch("undo");
+
+        assertEquals(1, run.status());
+        assertTrue(run.err().contains("replace this copy with a link"), run::toString);
+    }
+
+    @Test
+    void shouldRunWhenItIsStartedWithSh() throws Exception {
+        java(SAY);
+
+        CommandRun run = launch(Path.of("sh"), dir.resolve("share/jpmxcfs").toString(), "undo");
+
+        assertTrue(run.out().endsWith("\nundo\n"), run::toString);
+    }
+
+    @Test
+    void shouldRunInACheckoutThatAsksForWindowsLineEnds() throws Exception {
+        // given
+        Prerequisites.requireProgram("git", "git");
+        java(SAY);
+        Files.copy(Path.of("../../.gitattributes"), dir.resolve("share/.gitattributes"));
+        String checkOut =
+                "unset ${!GIT_*}; cd %s/share && git init -q && git add . && git -c core.autocrlf=true checkout-index -a --prefix=../clone/";
+        bash(checkOut.formatted(dir));
+
+        // when
+        CommandRun run = launch(dir.resolve("clone/jpmxcfs"), "undo");
+
+        // then
+        assertTrue(run.out().endsWith("\nundo\n"), run::toString);
+    }
+
+    @Test
+    void shouldAskForAJdkAndMavenOnlyToBuildOrTest() throws Exception {
+        String withJre =
+                "unset JPMXCFS_BUILT; find_java() { [[ $1 == java ]]; }; command() { false; };"
+                        + " install_packages() { echo \"${@##*|}\"; exit; };";
+        String tools = "default-jdk-headless maven";
+
+        assertEquals("", bash(withJre + "build_is_old() { false; }; prepare status"));
+        assertEquals(tools, bash(withJre + "build_is_old() { false; }; prepare test"));
+        assertEquals(tools, bash(withJre + "build_is_old() { true; }; prepare status"));
+    }
+
     /** Else the owner could not build any more. */
     @Test
     @NeedsRoot
