@@ -174,7 +174,8 @@ class MountIT {
         // then
         assertEquals(1, status.status());
         assertTrue(status.err().contains("has died"), status::err);
-        String line = Pattern.quote(daemon.mount().toString()) + " +- +dead, mount it again\\b";
+        String line = Pattern.quote(daemon.mount().toString()) + " +- +dead\\b";
+        assertTrue(all.err().contains(daemon.mount() + "' (add its --data-dir"), all::toString);
         assertTrue(Pattern.compile(line).matcher(all.out()).find(), all::toString);
         assertEquals("kept", Files.readString(daemon.mount("file")));
         requireOddFile();
@@ -200,7 +201,9 @@ class MountIT {
 
         // then
         assertEquals(1, busy.status());
-        assertTrue(busy.err().contains("is in use: end the programs that 'fuser"), busy::err);
+        assertTrue(
+                busy.err().contains("leave it with 'cd /', end the programs that 'fuser"),
+                busy::err);
         assertEquals(0, free.status(), free::err);
         assertFalse(RunningProcess.isThere(process.pid()));
         assertFalse(daemon.isMounted());

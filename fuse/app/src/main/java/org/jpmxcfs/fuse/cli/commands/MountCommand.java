@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.data.DataOwner;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.StorageSettings;
 import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.fuse.machine.DemoDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
@@ -215,6 +216,7 @@ public final class MountCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
+        requireNoOtherNodeInDemo();
         if (isReadOnly && at == null) {
             mountReadOnly();
             return;
@@ -236,6 +238,21 @@ public final class MountCommand extends PrintingCommand {
                 LOG.error("not mounted: {}", FailureText.of(reason));
             }
             throw reason;
+        }
+    }
+
+    /** A demo would take any node at one of its mount points for its own. */
+    private void requireNoOtherNodeInDemo() throws UserException {
+        Path point = mountPoint.path();
+        Optional<DemoDirectory> demo = DemoDirectory.ofMount(point);
+        if (demo.isEmpty()) {
+            return;
+        }
+        Path ownData = MountPoints.resolved(demo.get().data(point.getFileName().toString()));
+        if (!ownData.equals(MountPoints.resolved(dataDir.forDaemon().path()))) {
+            throw new UserException(
+                    "%s belongs to a demo; start its node with '%s'"
+                            .formatted(point, demo.get().startCommand()));
         }
     }
 

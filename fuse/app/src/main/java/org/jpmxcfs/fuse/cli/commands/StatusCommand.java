@@ -77,7 +77,12 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
 
     private void show() throws UserException {
         if (mountPoint.given().isEmpty()) {
-            list(LiveMount.all(), json.isWanted(), out);
+            LiveMount.All mounts = LiveMount.all();
+            list(mounts, json.isWanted(), out);
+            if (!json.isWanted()) {
+                out.flush();
+                mounts.dead().forEach(point -> note(LiveMount.deadMountAdvice(point)));
+            }
         } else {
             show(mountPoint.find().status(), json.isWanted(), out);
         }
@@ -114,7 +119,7 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
         List<Row> rows = new ArrayList<>();
         mounts.live().forEach(mount -> rows.add(Row.of(mount)));
         mounts.silent().forEach(point -> rows.add(Row.of(point, "not answering")));
-        mounts.dead().forEach(point -> rows.add(Row.of(point, "dead, mount it again")));
+        mounts.dead().forEach(point -> rows.add(Row.of(point, "dead")));
         mounts.denied().forEach(point -> rows.add(Row.of(point, "no permission, run it as root")));
         Facts.printTable(rows, out, "mount", "node", "state", "process", "data");
     }

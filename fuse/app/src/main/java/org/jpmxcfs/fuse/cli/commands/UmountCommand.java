@@ -159,7 +159,7 @@ public final class UmountCommand extends PrintingCommand {
                             path
                                     + ": only root and the user who mounted it may unmount it; run it as root";
                     case EBUSY ->
-                            "%s is in use: end the programs that 'fuser -vm %1$s' shows, or unmount with --lazy"
+                            "%s is in use: leave it with 'cd /', end the programs that 'fuser -vm %1$s' shows, or unmount with --lazy"
                                     .formatted(path);
                     default -> path + ": " + trouble.description();
                 });

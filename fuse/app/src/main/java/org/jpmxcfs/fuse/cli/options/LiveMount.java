@@ -378,7 +378,10 @@ public record LiveMount(Path point, NodeStatus status) {
         if (cause instanceof SocketTimeoutException late) {
             return silence(point, ANSWER_WITHIN, late);
         }
-        if ((cause instanceof NoSuchFileException || MountPoints.isDisconnection(cause))
+        if (MountPoints.isDisconnection(cause)) {
+            return new UserException(deadMountAdvice(point), cause);
+        }
+        if (cause instanceof NoSuchFileException
                 && point.equals(NodeConfig.Mount.POINT_OF_SYSTEM)
                 && isLeftToPmxcfs()) {
             return new UserException(point + ": " + observerAdvice(), cause);
@@ -388,20 +391,33 @@ public record LiveMount(Path point, NodeStatus status) {
         }
         if (cause instanceof NoSuchFileException) {
             return new UserException(
-                    "%s: jpmxcfs is not mounted here; 'jpmxcfs status' lists the mounts, and %s mounts it here"
-                            .formatted(point, DaemonCommands.at(point).start()),
-                    cause);
-        }
-        if (MountPoints.isDisconnection(cause)) {
-            return new UserException(
-                    "%s: the daemon of this mount has died; mount it again with %s"
-                            .formatted(point, DaemonCommands.at(point).start()),
+                    "%s: jpmxcfs is not mounted here; 'jpmxcfs status' lists the mounts, and %s mounts it here%s"
+                            .formatted(
+                                    point,
+                                    DaemonCommands.at(point).start(),
+                                    dataDirReminder(point)),
                     cause);
         }
         if (cause instanceof AccessDeniedException) {
             return denial(point);
         }
         return new UserException(FailureText.of(cause), cause);
+    }
+
+    /** What to do about a mount whose daemon has died. */
+    public static String deadMountAdvice(Path point) {
+        if (point.equals(NodeConfig.Mount.POINT_OF_SYSTEM) && isLeftToPmxcfs()) {
+            return point + ": " + observerAdvice();
+        }
+        return "%s: the daemon of this mount has died; mount it again with %s%s"
+                .formatted(point, DaemonCommands.at(point).start(), dataDirReminder(point));
+    }
+
+    /** Only a running daemon can say which data directory belongs to another mount point. */
+    private static String dataDirReminder(Path point) {
+        return point.equals(NodeConfig.Mount.POINT_OF_SYSTEM) || isOfDemo(point)
+                ? ""
+                : " (add its --data-dir, if it had one)";
     }
 
     public static UserException denial(Path point) {

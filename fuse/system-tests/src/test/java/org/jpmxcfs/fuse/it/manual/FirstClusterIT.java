@@ -107,13 +107,34 @@ class FirstClusterIT {
     }
 
     @Test
+    void shouldSayHowToStopAnInterruptedDemoAndStopItAfterItsDeletion() throws IOException {
+        type("mkdir -m 775 /tmp/d; jpmxcfs cluster demo /tmp/d >/tmp/said 2>&1 &");
+        type("until [[ -e /tmp/d/node1/.version ]] || ! kill -0 $!; do sleep 0.05; done");
+
+        String said = type("kill $!; wait $!; cat /tmp/said");
+
+        assertEquals("755\n", type("stat -c %a /tmp/d"));
+        attempt("rm -r /tmp/d");
+        type(find("(?<=stop them with: ).*", said) + " && rm -r /tmp/d");
+    }
+
+    @Test
+    void shouldNotTakeARunningNodeForTheRestOfADemo() throws IOException {
+        type("jpmxcfs mount /mnt/node1 --data-dir=/mnt/data/node1");
+
+        assertRefused("holds no demo", "jpmxcfs cluster demo /mnt --stop");
+
+        type("cat /mnt/node1/.version");
+    }
+
+    @Test
     void shouldRefuseAnUnsuitableDirectoryForADemo() throws IOException {
         type("mkdir -p /tmp/full/data && mkdir -m 777 /tmp/open");
 
         assertRefused("is not empty", "jpmxcfs cluster demo /tmp/full");
         assertRefused("holds no demo", "jpmxcfs cluster demo /tmp/full --stop");
         assertRefused("writable by other users", "jpmxcfs cluster demo /tmp/open");
-        assertRefused("too long", "jpmxcfs cluster demo /tmp/full/" + "x".repeat(80));
+        assertRefused("the limit is 79 bytes", "jpmxcfs cluster demo /tmp/full/" + "x".repeat(80));
         assertRefused("data directory of a node", "jpmxcfs cluster demo /var/lib/pve-cluster");
         assertEquals("/tmp/full/data\n", type("find /tmp/full /tmp/open -mindepth 1"));
     }

@@ -6,9 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -44,7 +47,8 @@ import picocli.CommandLine.Parameters;
             "  jpmxcfs cluster demo /tmp/demo --stop"
         })
 final class ClusterDemoCommand extends PrintingCommand {
-    private static final int SOCKET_PATH_BYTES_MAX = 106;
+    /** The path of a socket has at most 106 bytes, of which 27 are below the directory. */
+    private static final int PATH_BYTES_MAX = 79;
 
     @Parameters(
             paramLabel = "DIR",
@@ -85,10 +89,16 @@ final class ClusterDemoCommand extends PrintingCommand {
         if (!shouldStop) {
             MountAccess.require();
         }
+        DemoCluster cluster = new DemoCluster(demo, wantsWeb, this::note);
         if (!demo.exists()) {
+            boolean hadNodes = cluster.stopDeletedNodes();
             if (shouldStop) {
-                throw new UserException(
-                        demo.path() + " holds no demo; 'jpmxcfs status' lists the mounts");
+                if (!hadNodes) {
+                    throw new UserException(
+                            demo.path() + " holds no demo; 'jpmxcfs status' lists the mounts");
+                }
+                printStopped(demo, "The remaining nodes of a deleted demo are unmounted.");
+                return;
             }
             requireSuitable(demo);
             create(demo);
@@ -101,24 +111,47 @@ final class ClusterDemoCommand extends PrintingCommand {
                                                 demo.path()
                                                         + ": another 'cluster demo' command is running; wait until that command has ended"));
         try {
-            DemoCluster cluster = new DemoCluster(demo, wantsWeb, this::note);
             if (shouldStop) {
                 cluster.stop();
-                json.text()
-                        .println(
-                                "The demo is stopped. To delete its data: rm -r "
-                                        + ShellWord.of(demo.path()));
-                json.print(new DemoState(demo.path().toString(), null, List.of(), null));
-            } else {
-                List<NodeStatus> statuses = cluster.start();
-                print(
+                printStopped(
                         demo,
-                        statuses,
-                        wantsWeb ? Optional.of(cluster.awaitLoginLink()) : Optional.empty());
+                        "The demo is stopped. To delete its data: rm -r "
+                                + ShellWord.of(demo.path()));
+            } else {
+                start(demo, cluster);
             }
         } finally {
             Libc.close(lock);
         }
+    }
+
+    /** Ctrl-C does not reach the daemons, which have their own sessions. */
+    private void start(DemoDirectory demo, DemoCluster cluster) throws IOException {
+        String advice =
+                "interrupted, but the started nodes keep running; repeat the command, or stop them with: %s cluster demo %s --stop"
+                        .formatted(program(), ShellWord.of(demo.path()));
+        AtomicBoolean isStarting = new AtomicBoolean(true);
+        Runnable onExit =
+                () -> {
+                    if (isStarting.get()) {
+                        note(advice);
+                    }
+                };
+        Runtime.getRuntime().addShutdownHook(new Thread(onExit, "interrupted"));
+        try {
+            List<NodeStatus> statuses = cluster.start();
+            print(
+                    demo,
+                    statuses,
+                    wantsWeb ? Optional.of(cluster.awaitLoginLink()) : Optional.empty());
+        } finally {
+            isStarting.set(false);
+        }
+    }
+
+    private void printStopped(DemoDirectory demo, String line) {
+        json.text().println(line);
+        json.print(new DemoState(demo.path().toString(), null, List.of(), null));
     }
 
     private static void requireOwn(DemoDirectory demo) throws UserException {
@@ -132,11 +165,13 @@ final class ClusterDemoCommand extends PrintingCommand {
 
     private static void requireSuitable(DemoDirectory demo) throws IOException {
         Path path = demo.path();
-        String socket = demo.socket(DemoDirectory.NODES.get(0)).toString();
-        if (socket.getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
-            throw refusal(path, "is too long a path for the sockets of the nodes");
+        if (path.toString().getBytes(StandardCharsets.UTF_8).length > PATH_BYTES_MAX) {
+            throw refusal(
+                    path,
+                    "is too long for the nodes' sockets: the limit is %d bytes"
+                            .formatted(PATH_BYTES_MAX));
         }
-        if (socket.chars().anyMatch(Character::isISOControl)) {
+        if (path.toString().chars().anyMatch(Character::isISOControl)) {
             throw refusal(path, "has a control character in its name");
         }
         if (path.startsWith(NodeConfig.Mount.POINT_OF_SYSTEM)
@@ -164,9 +199,15 @@ final class ClusterDemoCommand extends PrintingCommand {
         } catch (AccessDeniedException denied) {
             throw refusal(path, "cannot be created by this user");
         }
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
         if (!DaemonUser.CURRENT.owns(path)
-                || ((int) Files.getAttribute(path, "unix:mode") & 0022) != 0) {
+                || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
             throw refusal(path, "is writable by other users");
+        }
+        // Debian 13 gives users the umask 002.
+        if (permissions.remove(PosixFilePermission.GROUP_WRITE)) {
+            Files.setPosixFilePermissions(path, permissions);
+            requireSuitable(demo); // the group could add a file until now
         }
         Files.createDirectories(demo.runDir(), mode);
     }
@@ -188,15 +229,27 @@ final class ClusterDemoCommand extends PrintingCommand {
                             link.orElse(null)));
             return;
         }
-        List<String> followers =
-                DemoDirectory.NODES.stream().filter(node -> !node.equals(leader)).toList();
-        out.print(
-                """
-                Three nodes are running in %1$s, and %2$s is the leader. Try:
+        boolean hasWeb = statuses.stream().anyMatch(status -> status.web() != null);
+        out.print(suggestions(demo, leader, hasWeb, program()));
+        link.ifPresent(
+                url ->
+                        out.printf(
+                                "Watch the nodes in the web UI. This link works once, within %d minutes:%n  %s%n",
+                                OpenSecrets.CODE_VALID.toMinutes(), url));
+    }
+
+    /** Commands to try. They never kill the node that serves the web UI. */
+    static String suggestions(DemoDirectory demo, String leader, boolean hasWeb, String program) {
+        boolean sparesLeader = hasWeb && leader.equals(DemoCluster.WEB_NODE);
+        String first = sparesLeader ? DemoDirectory.NODES.get(0) : leader;
+        List<String> others =
+                DemoDirectory.NODES.stream().filter(node -> !node.equals(first)).toList();
+        return """
+                Three nodes are running in %1$s, and %6$s is the leader. Try:
                   # Write on one node, and read on another.
                   echo one > %1$s/%2$s/hello
                   cat %1$s/%4$s/hello
-                  # Kill the leader. The other two nodes still accept writes.
+                  # Kill %7$s. The other two nodes still accept writes.
                   kill -9 $(cat %1$s/%2$s.pid)
                   echo two > %1$s/%4$s/hello
                   %5$s cluster status --mount=%1$s/%4$s
@@ -208,17 +261,14 @@ final class ClusterDemoCommand extends PrintingCommand {
                   cat %1$s/%2$s/hello
                   %5$s cluster demo %1$s --stop
                 """
-                        .formatted(
-                                ShellWord.of(demo.path()),
-                                leader,
-                                followers.get(0),
-                                followers.get(1),
-                                program()));
-        link.ifPresent(
-                url ->
-                        out.printf(
-                                "Watch the nodes in the web UI. This link works once, within %d minutes:%n  %s%n",
-                                OpenSecrets.CODE_VALID.toMinutes(), url));
+                .formatted(
+                        ShellWord.of(demo.path()),
+                        first,
+                        others.get(0),
+                        others.get(1),
+                        program,
+                        leader,
+                        sparesLeader ? "a node" : "the leader");
     }
 
     /** The word that starts this program in a shell. In a clone it is not on the PATH. */

@@ -39,7 +39,7 @@ final class DemoCluster {
     private static final String FIRST = DemoDirectory.NODES.get(0);
 
     /** It is not the first leader, so its web UI shows the loss of that one. */
-    private static final String WEB_NODE = DemoDirectory.NODES.get(2);
+    static final String WEB_NODE = DemoDirectory.NODES.get(2);
 
     private final DemoDirectory demo;
     private final boolean wantsWeb;
@@ -47,7 +47,7 @@ final class DemoCluster {
     private final Map<String, ProcessHandle> daemons = new HashMap<>();
     private final List<Integer> ports = new ArrayList<>();
 
-    /** The caller holds the lock of the demo. */
+    /** The caller holds the lock of the demo while it starts or stops an existing one. */
     DemoCluster(DemoDirectory demo, boolean wantsWeb, Consumer<String> progress) {
         this.demo = demo;
         this.wantsWeb = wantsWeb;
@@ -88,6 +88,33 @@ final class DemoCluster {
         for (String node : DemoDirectory.NODES) {
             stop(node);
         }
+    }
+
+    /**
+     * Removes what {@code rm -r} leaves of a demo: daemons and dead mounts. Returns whether there
+     * were any. A running node that no demo has started is left alone.
+     */
+    boolean stopDeletedNodes() throws IOException {
+        boolean hasFound = false;
+        for (String node : DemoDirectory.NODES) {
+            Path point = demo.mountPoint(node);
+            boolean isLeftOver =
+                    daemonOf(node)
+                            .map(daemon -> isStartedFor(node, daemon))
+                            .orElseGet(() -> isOwnDeadMount(point));
+            if (isLeftOver) {
+                stop(node);
+                MountPoints.remove(point);
+                hasFound = true;
+            }
+        }
+        return hasFound;
+    }
+
+    private static boolean isOwnDeadMount(Path point) {
+        return MountPoints.isOurs(point)
+                && MountPoints.userAt(point).equals(Optional.of(DaemonUser.CURRENT.uid()))
+                && MountPoints.isDead(point);
     }
 
     private void stop(String node) throws IOException {
