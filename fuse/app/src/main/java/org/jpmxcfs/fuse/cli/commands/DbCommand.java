@@ -100,15 +100,10 @@ public final class DbCommand extends CommandGroup {
         return Optional.of(replayJournal(data, target, err));
     }
 
-    /** Refuses to replace the source, or the database of any daemon that runs. */
+    /** Refuses to replace the source. */
     private static void requireOther(DataDirectory data, Path target) throws IOException {
         if (Files.exists(target) && Files.isSameFile(target, data.database())) {
             throw new UserException(target + " is the database itself; name another file");
-        }
-        DataDirectory around = new DataDirectory(target.getParent());
-        if (target.equals(around.database()) && DataDirLock.isTaken(around)) {
-            throw new UserException(
-                    target + " is the database of a running daemon; name another file");
         }
     }
 

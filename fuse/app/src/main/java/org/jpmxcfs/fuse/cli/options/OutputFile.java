@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.Backups;
@@ -28,9 +30,14 @@ public final class OutputFile {
         return file;
     }
 
-    /** The absolute path of a database to write; it may only replace another database. */
+    /** The absolute path of a database to write; it may only replace one that no daemon uses. */
     public static Path ofDatabase(Path given) throws IOException {
         Path file = of(given);
+        DataDirectory around = new DataDirectory(file.getParent());
+        if (file.equals(around.database()) && DataDirLock.isTaken(around)) {
+            throw new UserException(
+                    file + " is the database of a running daemon; name another file");
+        }
         if (!Backups.canReplace(file)) {
             throw new UserException(
                     file + " exists and is not a database; name another file, or move it away");
