@@ -11,7 +11,7 @@ import org.jpmxcfs.log.util.Sha256;
 
 /** Where daemons have their sockets. Each is named after the mount point of its tree. */
 public final class DaemonSockets {
-    private static final Path DIRECTORY = directoryOf(DaemonUser.ROOT);
+    private static final Path DIRECTORY = directoryIn(DaemonUser.ROOT.runDir());
     private static final Path SYSTEM_MOUNT = Path.of("/etc/pve");
     private static final int PATH_BYTES_MAX = 100; // the kernel allows 107
     private static final int HASH_DIGITS = 16;
@@ -30,6 +30,19 @@ public final class DaemonSockets {
         if (demo.isPresent()) {
             return demo.get().socket(mountPoint.getFileName().toString());
         }
+        if (isOfRoot(mountPoint)) {
+            return in(DIRECTORY, mountPoint);
+        }
+        // The daemon may have another environment, and a witness has no mount to ask.
+        DaemonUser user = DaemonUser.CURRENT;
+        return user.possibleRunDirs()
+                .map(runDir -> in(directoryIn(runDir), mountPoint))
+                .filter(user::owns)
+                .findFirst()
+                .orElseGet(() -> in(directoryIn(user.runDir()), mountPoint));
+    }
+
+    private static Path in(Path directory, Path mountPoint) {
         StringBuilder name = new StringBuilder();
         for (byte each : mountPoint.toString().substring(1).getBytes(StandardCharsets.UTF_8)) {
             if (each == '/') {
@@ -41,15 +54,14 @@ public final class DaemonSockets {
                 name.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
             }
         }
-        Path directory = isOfRoot(mountPoint) ? DIRECTORY : directoryOf(DaemonUser.CURRENT);
         Path socket = directory.resolve(name + ".socket");
         return socket.toString().getBytes(StandardCharsets.UTF_8).length <= PATH_BYTES_MAX
                 ? socket
                 : directory.resolve("@" + hash(mountPoint) + ".socket");
     }
 
-    private static Path directoryOf(DaemonUser user) {
-        return user.runDir().resolve("jpmxcfs");
+    private static Path directoryIn(Path runDir) {
+        return runDir.resolve("jpmxcfs");
     }
 
     /** Root never looks at another user's sockets; a user may try those of root, and is refused. */

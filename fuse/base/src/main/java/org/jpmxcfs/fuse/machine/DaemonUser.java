@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * The user whose daemons this process starts and looks for. A daemon's files and socket belong to
@@ -63,15 +64,24 @@ public record DaemonUser(int uid, int gid) {
                 .orElseGet(() -> stateDir().resolve("run"));
     }
 
+    /** An ordinary user's {@link #runDir} here, in a login session, and outside one, as in cron. */
+    Stream<Path> possibleRunDirs() {
+        return Stream.of(runDir(), Path.of("/run/user/" + uid), stateDir().resolve("run"));
+    }
+
     /** The directory of files that outlast a boot. The launcher has the same rule for crashes. */
     public Path stateDir() {
         if (isRoot()) {
             return Path.of("/var/lib/jpmxcfs");
         }
-        Path home = directoryIn("HOME").orElse(Path.of(System.getProperty("user.home")));
         return directoryIn("XDG_STATE_HOME")
-                .orElse(home.resolve(".local/state"))
+                .orElse(home().resolve(".local/state"))
                 .resolve("jpmxcfs");
+    }
+
+    /** The home directory of this process's user. */
+    public static Path home() {
+        return directoryIn("HOME").orElse(Path.of(System.getProperty("user.home")));
     }
 
     private static Optional<Path> directoryIn(String variable) {

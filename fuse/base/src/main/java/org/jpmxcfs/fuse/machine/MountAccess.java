@@ -40,10 +40,12 @@ public final class MountAccess {
 
     /** The remedy if a mount is refused. */
     public static String remedyForRefusal() {
-        return "choose a directory that %s, or give the container the right to mount %s"
-                .formatted(
-                        DaemonUser.CURRENT.isRoot() ? "is not a mount point" : "you own",
-                        CONTAINER_OPTIONS);
+        String remedy =
+                DaemonUser.CURRENT.isRoot()
+                        ? "choose a directory that is not a mount point"
+                        : "fusermount's line above has the reason; choose a directory that you own"
+                                + " (on Ubuntu: below your home, /tmp, /mnt or /media), run it as root";
+        return remedy + ", or give the container the right to mount " + CONTAINER_OPTIONS;
     }
 
     /** Unmounts, lazily even while the mount is in use. Returns null, or the error. */

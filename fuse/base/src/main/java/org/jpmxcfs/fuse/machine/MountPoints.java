@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.machine;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -90,6 +91,11 @@ public final class MountPoints {
         try {
             Files.createDirectory(mountPoint);
             return true;
+        } catch (AccessDeniedException e) {
+            throw new UserException(
+                    mountPoint
+                            + ": this user may not create the mount point; name one in a directory that you own, such as ~/pve",
+                    e);
         } catch (IOException e) {
             throw new UserException(
                     mountPoint + ": mount point cannot be created (" + e + "); create it by hand",

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cli.options;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -21,6 +22,7 @@ import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.history.change.ChangeMark;
 import org.jpmxcfs.fuse.history.syslog.ActionKind;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.past.DurationText;
@@ -52,6 +54,7 @@ public final class Converters {
         registerConstants(line, Part.class);
         registerConstants(line, Risk.class);
         return line.registerConverter(Engine.class, word -> engine(word, Engine.values()))
+                .registerConverter(Path.class, Converters::path)
                 .registerConverter(Moment.class, Converters::moment)
                 .registerConverter(History.class, Converters::history)
                 .registerConverter(InetSocketAddress.class, Converters::listenAddress)
@@ -60,6 +63,17 @@ public final class Converters {
 
     private static <E extends Enum<E>> void registerConstants(CommandLine line, Class<E> type) {
         line.registerConverter(type, word -> constant(word, type.getEnumConstants()));
+    }
+
+    /**
+     * Expands the tilde that a shell leaves in {@code --data-dir=~/data}. A directory named "~"
+     * would invite {@code rm -r ~}, but one that exists may hold data.
+     */
+    private static Path path(String word) {
+        Path path = Path.of(word);
+        return path.startsWith("~") && !Files.exists(Path.of("~"))
+                ? Path.of(DaemonUser.home() + word.substring(1))
+                : path;
     }
 
     private static Engine engine(String word, Engine[] engines) {

@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.history.change.ChangeMark;
 import org.jpmxcfs.fuse.history.syslog.ActionKind;
+import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.transport.Durability;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,9 @@ class ConvertersTest {
         @Option(names = "--durability")
         private Durability durability;
 
+        @Option(names = "--dir")
+        private Path directory;
+
         @Option(names = "--for")
         private Duration length;
 
@@ -47,6 +51,14 @@ class ConvertersTest {
         Mount mount = new Mount();
         Converters.register(new CommandLine(mount)).parseArgs(arguments);
         return mount;
+    }
+
+    @Test
+    void shouldExpandATildeThatTheShellHasLeft() {
+        assertEquals(DaemonUser.home().resolve("data"), parse("--dir=~/data").directory);
+        assertEquals(DaemonUser.home(), parse("--dir=~").directory);
+        assertEquals(Path.of("~data"), parse("--dir=~data").directory);
+        assertEquals(Path.of("./~/data"), parse("--dir=./~/data").directory);
     }
 
     @Test

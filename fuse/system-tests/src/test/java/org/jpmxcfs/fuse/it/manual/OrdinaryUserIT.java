@@ -2,12 +2,14 @@ package org.jpmxcfs.fuse.it.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The daemon of a user other than root, beside the machine's own. */
@@ -56,7 +58,10 @@ class OrdinaryUserIT {
 
         machines.logInAsUser(MACHINE);
         assertRefused("jpmxcfs mount ~/pve", "jpmxcfs mount");
-        assertRefused("a directory that you own", "jpmxcfs mount /mnt/foreign");
+        assertRefused(
+                "line above has the reason; choose a directory that you own",
+                "jpmxcfs mount /mnt/foreign");
+        assertRefused("may not create the mount point", "jpmxcfs mount /mnt/foreign/pve");
         machines.logOut(MACHINE);
         type("chmod 600 /run/fuse");
         machines.logInAsUser(MACHINE);
@@ -84,6 +89,43 @@ class OrdinaryUserIT {
         machines.logInAsUser(MACHINE);
         type(mount);
         assertEquals("root\n", type("cat ~/pve/file"));
+    }
+
+    @Test
+    void shouldLeadOutOfADemoWithADeadNode() throws IOException {
+        // given a mount whose device is closed, as after a kill
+        machines.logInAsUser(MACHINE);
+        type("mkdir -p demo/{.jpmxcfs-demo,node1}");
+        machines.logOut(MACHINE);
+        type(
+                "mount -i -t fuse.jpmxcfs -o fd=7,rootmode=40000,user_id=4242,group_id=4242"
+                        + " /dev/fuse /mnt/alice/demo/node1 7<>/dev/fuse");
+        machines.logInAsUser(MACHINE);
+        String advice = "'jpmxcfs cluster demo /mnt/alice/demo'";
+
+        // when, then
+        assertTrue(type("jpmxcfs status").contains(advice));
+        assertRefused(advice, "jpmxcfs mount demo/node1");
+        assertRefused("node1", "rm -r demo");
+        type("jpmxcfs cluster demo demo --stop && rmdir demo");
+    }
+
+    @Test
+    @Tag("long")
+    void shouldReachAWitnessInsideAndOutsideALoginSession() throws IOException {
+        // given
+        type("install -d -o 4242 /run/user/4242");
+        machines.logInAsUser(MACHINE);
+        type("jpmxcfs cluster create home --data-dir=a --address=127.0.0.1");
+        type("jpmxcfs mount pve --data-dir=a && await_writable pve");
+        type(
+                "jpmxcfs cluster join $(jpmxcfs cluster invite pi --witness)"
+                        + " --data-dir=w --address=127.0.0.1 --port=5420");
+        String inSession = "XDG_RUNTIME_DIR=/run/user/4242 ";
+
+        // when, then
+        type(inSession + "jpmxcfs mount witness --data-dir=w && jpmxcfs umount witness");
+        type("jpmxcfs mount witness --data-dir=w && " + inSession + "jpmxcfs umount witness");
     }
 
     private void assertRefused(String reason, String command) throws IOException {
