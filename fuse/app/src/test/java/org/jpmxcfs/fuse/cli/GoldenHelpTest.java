@@ -71,6 +71,7 @@ class GoldenHelpTest {
         String[] wrongUses = {
             "",
             "mont",
+            "unmount",
             "demo /tmp/demo",
             "remove",
             "backup",

@@ -68,7 +68,10 @@ class MistakesIT {
                 mistake("replay --to=1 --into=MOUNT/x.db", "is inside the mount MOUNT", "outside"),
                 mistake("replay --to=1 --into=/nodir/x.db", "no directory /nodir", "mkdir -p"),
                 mistake("replay --to=1 --into=DATA", "DATA is not an empty", "name a new"),
+                mistake("replay --to=1 --into=DATA/config.db", "database of a running daemon"),
+                mistake("restore / --at=1 --into=DATA/config.db", "database of a running daemon"),
                 // What was never there.
+                mistake("log MOUNT", "MOUNT is not a guest", "--mount=MOUNT"),
                 mistake("diff nothing", "nothing: the history has no such file", "history ."),
                 mistake("history nothing", "has no such guest, path, object", "jpmxcfs history"),
                 mistake(

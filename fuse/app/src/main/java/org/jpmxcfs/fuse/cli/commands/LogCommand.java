@@ -40,6 +40,7 @@ import org.jpmxcfs.fuse.history.LogSearch;
 import org.jpmxcfs.fuse.history.LogWatch;
 import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -366,6 +367,11 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     }
 
     private Predicate<LogLine> ofGuest(DataDirectory data) throws IOException {
+        if (guest.startsWith("/")) {
+            throw new UserException(
+                    "%s is not a guest; to choose a mount, write --mount=%s"
+                            .formatted(guest, ShellWord.of(Path.of(guest))));
+        }
         OptionalLong id = GuestFinder.idOf(guest);
         if (id.isPresent()) {
             return LogFilter.ofGuestId(id.getAsLong());

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.List;
 import org.jpmxcfs.fuse.machine.logging.JournalStream;
 import org.jpmxcfs.log.util.FailureText;
@@ -56,11 +57,18 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
         String word = unmatched.getUnmatched().get(0);
         String line = "unknown " + kind + " '" + word + "'";
         List<String> nested = nestedCommands(trouble.getCommandLine(), word);
-        List<String> alike =
-                nested.isEmpty() ? unmatched.getSuggestions().stream().limit(1).toList() : nested;
+        List<String> alike = nested.isEmpty() ? closest(word, unmatched.getSuggestions()) : nested;
         return alike.isEmpty()
                 ? line
                 : line + " (did you mean '" + String.join("' or '", alike) + "'?)";
+    }
+
+    /** Prefers the same first letter: picocli's first suggestion for "unmount" is its opposite. */
+    private static List<String> closest(String word, List<String> suggestions) {
+        return suggestions.stream()
+                .sorted(Comparator.comparing(name -> !name.regionMatches(0, word, 0, 1)))
+                .limit(1)
+                .toList();
     }
 
     /** The commands with this name one level further down: {@code cluster demo} for "demo". */
