@@ -1,11 +1,13 @@
 package org.jpmxcfs.log.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Random;
 import java.util.zip.Deflater;
 import org.jpmxcfs.log.TestSeed;
@@ -13,6 +15,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.util.Sha256;
 import org.junit.jupiter.api.Test;
 
 class DeltaCodingTest {
@@ -72,6 +75,37 @@ class DeltaCodingTest {
         coding.encode(plain, PART_BYTES, coded);
 
         // then
+        assertArrayEquals(plain, coded);
+    }
+
+    /** A round trip misses a change of both directions, which makes stored segments unreadable. */
+    @Test
+    void shouldCodeAsReleasedVersionsDo() {
+        // given records of each small size, twice, between metadata documents of Chronicle
+        ByteBuffer part = ByteBuffer.allocate(PART_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        Random contents = new Random(1);
+        int metadata = 1 << 30;
+        for (int pass = 0; pass < 2; pass++) {
+            for (int size = 1; size <= 80; size++) {
+                byte[] document = new byte[size];
+                for (int word : new int[] {metadata | size, size}) {
+                    contents.nextBytes(document);
+                    part.putInt(word).put(document);
+                    part.position((part.position() + 3) & ~3);
+                }
+            }
+        }
+        byte[] plain = Arrays.copyOf(part.array(), part.position());
+        byte[] coded = new byte[plain.length];
+
+        // when
+        coding.encode(plain, plain.length, coded);
+
+        // then: recorded from version ef56f7e1
+        assertEquals(
+                "6fd4c70e1670a43e549addcb05c5b83a53fdfac90aa45c3d0f5abf251530b552",
+                HexFormat.of().formatHex(Sha256.of(coded)));
+        coding.decode(coded, coded.length);
         assertArrayEquals(plain, coded);
     }
 

@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongFunction;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EntryCodecTest {
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(Limits.ENTRY_BYTES_MAX);
@@ -211,6 +215,98 @@ class EntryCodecTest {
         }
         // then
         assertTrue(fuzz.refused() > 25_000, "seed " + seed + " refused " + fuzz.refused());
+    }
+
+    @Test
+    void shouldCarryAProcessWithoutAName() throws Exception {
+        Entry entry = new Entry(1, 2, 3, 4, 5, new Author(0, 0, 7, ""), new Mutation.TermOpened());
+
+        assertEquals(entry, EntryCodec.decode(encoded(entry)));
+    }
+
+    /** Members send each author in the long form. */
+    @Test
+    void shouldCarryAnAuthorWithoutAnApiUserInTheLongForm() throws Exception {
+        Author author = new Author(0, 1000, 4711, "qm");
+
+        AuthorCodec.encodeLong(author, buffer);
+
+        assertEquals(author, AuthorCodec.decodeLong(buffer.flip()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE, 010b, 01", "WITNESS, 0412, 03", "STANDBY, 0412, 04"})
+    void shouldWriteOnlyNodesInTheFormThatOlderVersionsRead(
+            Member.Kind kind, String versionAndCode, String duty) throws Exception {
+        Member member = new Member(1, "n", "h", 2, false, kind).withVote(true);
+        Entry entry = new Entry(0, 0, 0, 0, 0, new Mutation.MembersChanged(List.of(member)));
+
+        String fixed = "01" + "00".repeat(36);
+        assertForm(fixed + versionAndCode + "010100000001006e0100680200" + duty, entry);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "01 7f, unknown kind 127",
+        "02 0c 09 01000000 0200000000000000 0000, unknown source 9",
+        "02 0e 02000000 0700000000000000, 2 inodes",
+        "01 0b 01 01000000 01006e 010068 0200 06, member with vote 6",
+        "01 01 0000000000000000 0200612f, path is not in normal form",
+        "01 03 0000000000000000 010061 ffffffffffffffff 00000000, offset -1",
+        "01 04 0000000000000000 010061 ffffffffffffffff, size -1"
+    })
+    void shouldRefuseADamagedMutationAndNameTheField(String hex, String reason) {
+        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex.replace(" ", "")));
+
+        Exception e = assertThrows(MalformedException.class, () -> MutationCodec.decode(bytes));
+
+        assertTrue(e.getMessage().contains(reason), e.getMessage());
+    }
+
+    /** A value that overflows its field would be acknowledged, and misread at the next start. */
+    @Test
+    void shouldCarryEachFieldUpToItsLimitAndRefuseMore() throws Exception {
+        byte[] none = {};
+        Member member = new Member(1, "n", "h", 1, true);
+
+        assertLimit(Limits.U32_MAX, n -> new Mutation.SetMtime(Location.of(1), n));
+        assertLimit(7, n -> new Mutation.LogMessage((int) n, 1, "", "", "", ""));
+        assertLimit(255, n -> new Mutation.LogMessage(6, 1, text(n), "", "", ""));
+        assertLimit(255, n -> new Mutation.LogMessage(6, 1, "", text(n), "", ""));
+        assertLimit(255, n -> new Mutation.LogMessage(6, 1, "", "", text(n), ""));
+        assertLimit(4096, n -> new Mutation.LogMessage(6, 1, "", "", "", text(n)));
+        assertLimit(64, n -> new Mutation.MembersChanged(Collections.nCopies((int) n, member)));
+        assertLimit(255, n -> onlyMember(member.withName(text(n))));
+        assertLimit(255, n -> onlyMember(new Member(1, "n", text(n), 1, true)));
+        assertLimit(65535, n -> onlyMember(new Member(1, "n", "h", (int) n, true)));
+        assertLimit(4096, n -> new Transfer.Begun(Transfer.Source.NODE, 1, 1, text(n)));
+        assertLimit(Limits.U32_MAX, n -> new Transfer.Row(1, 0, 1, 1, n, false, "f", none));
+        assertLimit(1024, n -> new Transfer.Row(1, 0, 1, 1, 1, false, text(n), none));
+        assertLimit(0, n -> new Transfer.Row(1, 0, 1, 1, 1, true, "d", new byte[(int) n]));
+        assertLimit(65536, n -> new Transfer.Dropped(new long[(int) n]));
+    }
+
+    @Test
+    void shouldRefuseAnAuthorThatCouldNotBeReadBack() {
+        assertThrows(IllegalArgumentException.class, () -> new Author(0, 0, 1, text(64)));
+        assertThrows(IllegalArgumentException.class, () -> new Author(0, 0, 1, "p", text(256), ""));
+        assertThrows(
+                IllegalArgumentException.class, () -> new Author(0, 0, 1, "p", "u", text(256)));
+    }
+
+    private void assertLimit(long limit, LongFunction<Mutation> withValue)
+            throws MalformedException {
+        Entry entry = new Entry(1, 0, 0, 0, 0, withValue.apply(limit));
+        assertEquals(entry, EntryCodec.decode(encoded(entry)));
+        assertThrows(IllegalArgumentException.class, () -> withValue.apply(limit + 1));
+    }
+
+    private static Mutation onlyMember(Member member) {
+        return new Mutation.MembersChanged(List.of(member));
+    }
+
+    private static String text(long length) {
+        return "x".repeat((int) length);
     }
 
     private ByteBuffer encoded(Entry entry) {
