@@ -194,7 +194,7 @@ final class Nodes {
         int start = 0;
         while (node != null && start < end) {
             int slash = path.indexOf('/', start);
-            int stop = slash < 0 || slash > end ? end : slash;
+            int stop = slash < 0 ? end : slash;
             node = node.child(path.substring(start, stop));
             start = stop + 1;
         }
