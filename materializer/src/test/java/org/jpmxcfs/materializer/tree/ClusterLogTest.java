@@ -86,4 +86,15 @@ class ClusterLogTest {
         assertEquals(newestFirst, loaded.newest(3));
         assertEquals(3, loaded.lastUid());
     }
+
+    @Test
+    void shouldStoreAnEditOfALineThatWasStoredBefore() {
+        log(1);
+        t.flush();
+
+        t.tree.editLog(line -> line.withText("<**>"));
+        t.flush();
+
+        assertEquals("<**>", t.store.load(0).clusterLog().newest(1).get(0).text());
+    }
 }

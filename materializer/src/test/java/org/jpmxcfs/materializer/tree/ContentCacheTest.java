@@ -9,6 +9,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Transfer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -200,5 +201,28 @@ class ContentCacheTest {
         // then
         assertEquals("a: 1", Names.ofBytes(config));
         assertEquals(0, tree.cachedBytes());
+    }
+
+    @Test
+    void shouldShowTheNewFileWhenItIsRenamedOverThePathMeanwhile() {
+        // given
+        apply(new Mutation.Create(Location.of("f.tmp")));
+        write("f.tmp", "new!");
+        duringRead = () -> apply(new Mutation.Rename(Location.of("f.tmp"), Location.of("f")));
+
+        // when, then
+        assertEquals("new!", Names.ofBytes(tree.content(Location.of("f")).toBytes()));
+    }
+
+    @Test
+    void shouldShowTheNewContentWhenATransferReplacesTheFileMeanwhile() {
+        // given
+        TreeDriver other = new TreeDriver();
+        other.write("f", "theirs");
+        Transfer.Begun begun = new Transfer.Begun(Transfer.Source.NODE, 2, 3, "joined");
+        duringRead = () -> TreeDifference.of(tree, other.tree).forEachPart(begun, this::apply);
+
+        // when, then
+        assertEquals("theirs", text());
     }
 }

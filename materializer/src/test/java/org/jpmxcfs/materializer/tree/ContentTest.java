@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer.tree;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -87,5 +88,16 @@ class ContentTest {
         assertEquals(0, content.forRange(-1, 1, (a, s, c) -> target[0] = 9));
         assertEquals(0, content.forRange(0, 0, (a, s, c) -> target[0] = 9));
         assertEquals(0, target[0]);
+    }
+
+    @Test
+    void shouldTellByItsAttributesWhetherAnEmptyFileWasWritten() {
+        TreeDriver t = new TreeDriver();
+        t.create("never");
+        t.write("emptied", "x");
+        t.truncate("emptied", 0);
+
+        assertTrue(Content.emptyOf(t.tree.find("never")).isNeverWritten());
+        assertFalse(Content.emptyOf(t.tree.find("emptied")).isNeverWritten());
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.junit.jupiter.api.Test;
 
@@ -296,5 +297,56 @@ class DrainTest {
         assertEquals(0, cold.store.reads());
         assertEquals("", cold.read("f"));
         assertFalse(cold.flush().isEmpty());
+    }
+
+    @Test
+    void shouldStoreARenameThatIsTheOnlyChange() {
+        t.write("f", "content");
+        t.flush();
+
+        t.rename("f", "g");
+        t.flush();
+
+        assertEquals(List.of(t.tree.find("g")), t.store.load(0).entries());
+    }
+
+    @Test
+    void shouldStoreTheTimeOfATruncationToThePresentSize() {
+        t.write("f", "1234");
+        t.flush();
+
+        t.at(2000).truncate("f", 4);
+        t.flush();
+
+        assertEquals(2000, t.store.load(0).find("f").mtime());
+    }
+
+    @Test
+    void shouldCountOnlyTheLastContentOfACachedFile() {
+        for (String text : List.of("one", "two", "three")) {
+            t.write("f", text);
+            t.read("f");
+            t.flush();
+        }
+
+        assertEquals("three".length(), t.tree.cachedBytes());
+    }
+
+    @Test
+    void shouldNotTransferADamagedContentUntilItIsOverwritten() {
+        // given a file whose bytes the database has lost
+        Attributes file = new Attributes(2, 0, 2, 0, 0, NodeType.FILE, "f", 5);
+        TreeDriver damaged = new TreeDriver(new TreeLoader().row(file), 0);
+        Transfer.Begun begun = new Transfer.Begun(Transfer.Source.NODE, 2, 2, "joined");
+        Runnable transfer =
+                () -> TreeDifference.of(t.tree, damaged.tree).forEachPart(begun, t::apply);
+        assertThrows(IllegalStateException.class, transfer::run);
+
+        // when
+        damaged.write("f", "whole");
+        transfer.run();
+
+        // then
+        assertEquals("whole", t.read("f"));
     }
 }

@@ -262,6 +262,20 @@ class GuestsTest {
         assertNull(d.write(N1 + "100.conf", "x"));
     }
 
+    @Test
+    void shouldForgetAGuestWhoseConfigurationIsReplacedByADirectory() {
+        // given
+        t.create(N1 + "100.conf");
+        t.mkdir("d");
+
+        // when
+        assertNull(t.rename("d", N1 + "100.conf"));
+
+        // then
+        assertEquals("{}", guests());
+        assertNull(t.create(N2 + "100.conf"));
+    }
+
     private static void addDirectories(TreeLoader loader) {
         loader.row(row(2, 0, NodeType.DIRECTORY, "nodes"));
         loader.row(row(3, 2, NodeType.DIRECTORY, "n1"));

@@ -170,4 +170,19 @@ class LocksTest {
         // then
         assertEquals("ea2da06cff3a35062c9e0472a2775cae5152fe6f1ceb0afbc82eff987b5f4f91", checksum);
     }
+
+    @Test
+    void shouldKeepTheAgeOfALockWhenASnapshotReplacesTheTree() {
+        // given
+        t.nanos.addAndGet(LIFETIME);
+        TreeLoader snapshot = new TreeLoader().inPlaceOf(t.tree);
+        t.tree.entries().forEach(snapshot::row);
+
+        // when
+        Tree next = snapshot.load(t.store, new LockTable(t.nanos::get), 0);
+        t.nanos.incrementAndGet();
+
+        // then
+        assertTrue(next.locks().expired(next.find(LOCK)).isPresent());
+    }
 }

@@ -3,6 +3,7 @@ package org.jpmxcfs.materializer.tree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import java.util.List;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Refusal;
@@ -40,6 +41,17 @@ class NodesTest {
         t.delete("deleted");
 
         assertEquals(1, nodes.totalBytes());
+    }
+
+    @Test
+    void shouldNotListAFileThatWasMovedAndThenDeleted() {
+        t.mkdir("d");
+        t.create("f");
+
+        t.rename("f", "d/f");
+        t.delete("d/f");
+
+        assertEquals(List.of(), t.tree.list(t.tree.find("d").inode()));
     }
 
     private String pathOf(Location at) {

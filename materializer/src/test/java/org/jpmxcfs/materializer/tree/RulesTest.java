@@ -252,6 +252,7 @@ class RulesTest {
         assertNull(t.truncate("d/0", Limits.FILE_BYTES_MAX));
         assertEquals(Refusal.NO_SPACE, t.write("file", "more", 10));
         assertNull(t.inGroup().write("file", "more", 10));
+        assertNull(t.as(0).write("file", "same", 10), "no growth, in a tree above the limit");
     }
 
     @Test

@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.Transfer;
@@ -24,6 +26,8 @@ import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.Sha256;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransferTest {
     private static final Transfer.Begun BEGUN =
@@ -403,6 +407,93 @@ class TransferTest {
         assertEquals(4, difference.addedCount());
         assertEquals(3, difference.removedCount());
         assertEquals(0, TreeDifference.of(t.tree, t.tree).changedCount());
+    }
+
+    @Test
+    void shouldDeleteAStoredFileWhoseRowWasRemovedFromTheOtherDatabase() {
+        // given trees that differ in nothing else, not even in their versions
+        t.write("gone", "ours");
+        Attributes root = t.flush().root();
+        TreeLoader edited = new TreeLoader().root(root.version(), root.writer(), root.mtime());
+        TreeDifference difference = TreeDifference.of(t.tree, new TreeDriver(edited, 0).tree);
+        assertFalse(difference.isEmpty());
+
+        // when
+        difference.forEachPart(BEGUN, t::apply);
+        t.flush();
+
+        // then
+        assertNull(t.store.load(0).find("gone"));
+    }
+
+    /** Otherwise a program that has such a file open would read or write another one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReportEachFileWhoseInodeLosesItsName(boolean isSnapshot) {
+        // given
+        for (TreeDriver each : List.of(t, other)) {
+            each.mkdirs("d", "deleted-directory");
+            for (String name : List.of("same", "edited", "renamed", "moved", "deleted")) {
+                each.write(name, name);
+            }
+        }
+        t.write("retyped", "retyped");
+        t.flush();
+        other.mkdir("retyped");
+        other.write("edited", "theirs");
+        other.rename("renamed", "new-name");
+        other.rename("moved", "d/moved");
+        other.delete("deleted");
+        other.delete("deleted-directory");
+        List<String> lastContents = new ArrayList<>();
+        t.tree.listeners()
+                .add(
+                        new TreeListener() {
+                            @Override
+                            public void displaced(Attributes file, Supplier<Content> content) {
+                                lastContents.add(Names.ofBytes(content.get().toBytes()));
+                            }
+                        });
+
+        // when
+        if (isSnapshot) {
+            t.tree.reportDisplacedBy(other.tree);
+        } else {
+            take();
+        }
+
+        // then
+        assertEquals(
+                List.of("deleted", "moved", "renamed", "retyped"),
+                lastContents.stream().sorted().toList());
+    }
+
+    @Test
+    void shouldFinishATransferThatBeganAmongSkippedEntries() {
+        // given
+        other.write("a", "theirs");
+        List<Transfer> parts = parts();
+        Transfer commit = parts.remove(parts.size() - 1);
+        t.tree.skipTo(50, t.tree.root(), List.of(), parts);
+        assertNull(t.read("a"));
+
+        // when
+        t.tree.apply(new Entry(51, 0, 1, 0, 0, commit));
+
+        // then
+        assertEquals("theirs", t.read("a"));
+    }
+
+    @Test
+    void shouldBeUnsealedByATreeOfTheSameVersionWithoutTheSeal() {
+        t.mkdirs(TreePaths.OWN);
+        t.create(Tree.SEAL);
+        other.mkdirs(TreePaths.OWN);
+        other.create("a");
+
+        take();
+
+        assertNull(t.write("a", "writable"));
     }
 
     private boolean isTree(Transfer.Row... rows) {

@@ -168,7 +168,7 @@ class TreeDigestTest {
                         ? new byte[Integer.parseInt(words[8].substring(6))]
                         : HexFormat.of().parseHex(words[8]);
         contents.put(inode, data);
-        NodeType type = words[6].equals("4") ? NodeType.DIRECTORY : NodeType.FILE;
+        NodeType type = NodeType.ofCode(Integer.parseInt(words[6]));
         loader.row(
                 new Attributes(
                         inode,

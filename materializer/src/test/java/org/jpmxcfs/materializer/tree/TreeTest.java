@@ -16,6 +16,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.Transfer;
 import org.junit.jupiter.api.Test;
 
 /** The whole tree: what is written can be read, also after a restart. */
@@ -236,5 +237,62 @@ class TreeTest {
         assertEquals(4, loaded.content(Location.of("d/a")).size());
         assertFalse(loaded.isEvicted(file));
         assertNull(loaded.content(Location.of("d/missing")));
+    }
+
+    @Test
+    void shouldStaySealedUntilTheSealItselfIsDeletedHoweverItIsAddressed() {
+        // given
+        t.mkdirs("priv/jpmxcfs");
+        t.create("priv/other");
+        t.create(Tree.SEAL);
+        long priv = t.tree.find("priv").inode();
+        Location seal = new Location(priv, Tree.SEAL.substring("priv/".length()));
+
+        // when, then
+        assertEquals(Refusal.BUSY, t.refusal(new Mutation.Delete(new Location(priv, "other"))));
+        assertEquals(Refusal.BUSY, t.refusal(new Mutation.Delete(Location.of(999))));
+        assertNull(t.refusal(new Mutation.Delete(seal)));
+        assertFalse(t.tree.isSealed());
+    }
+
+    @Test
+    void shouldShowAndStoreTheEffectOfSkippedEntries() {
+        // given
+        t.mkdirs("priv/lock/released");
+        t.write("priv/lock/released/owner", "node1");
+        t.flush();
+        t.read("priv/lock/released/owner");
+        List<Attributes> removed =
+                List.of(t.tree.find("priv/lock/released"), t.tree.find("priv/lock/released/owner"));
+        long locks = t.tree.find("priv/lock").inode();
+        Transfer taken = new Transfer.Row(40, locks, 40, 2, 2000, true, "taken", new byte[0]);
+
+        // when
+        t.tree.skipTo(50, Attributes.ofRoot(40, 2, 2000), removed, List.of(taken));
+        t.flush();
+
+        // then
+        for (Tree tree : List.of(t.tree, t.store.load(0))) {
+            assertEquals(
+                    List.of("priv", "lock", "taken"),
+                    tree.entries().stream().map(Attributes::name).toList());
+            assertEquals(1, tree.locks().size());
+            assertEquals(40, tree.version());
+            assertEquals(50, tree.appliedIndex());
+        }
+        assertEquals(0, t.tree.cachedBytes());
+    }
+
+    @Test
+    void shouldNeverSkipBackwards() {
+        t.write("f", "x");
+        long index = t.tree.appliedIndex();
+
+        t.tree.skipTo(index, t.tree.root(), List.of(), List.of());
+        assertThrows(
+                IllegalStateException.class,
+                () -> t.tree.skipTo(index - 1, t.tree.root(), List.of(), List.of()));
+
+        assertEquals(index, t.tree.appliedIndex());
     }
 }
