@@ -2,11 +2,11 @@ package org.jpmxcfs.materializer.tree;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jpmxcfs.log.model.Coded;
@@ -54,9 +54,12 @@ public final class RequestLedger {
         }
     }
 
-    /** The newest requests of a node with their outcomes, in the order in which they came. */
+    /**
+     * The requests of a node with the highest numbers, and their outcomes. Requests can overtake
+     * each other, so only the lowest may be evicted: any copy of it is refused as late.
+     */
     private static final class Replies {
-        private final Map<Long, Outcome> byRequest = new LinkedHashMap<>();
+        private final NavigableMap<Long, Outcome> byRequest = new TreeMap<>();
         private long newest; // highest request id; 0 if there is none
 
         private Outcome find(long requestId) {
@@ -68,9 +71,7 @@ public final class RequestLedger {
             byRequest.put(requestId, outcome);
             newest = Math.max(newest, requestId);
             if (byRequest.size() > REQUESTS_MAX) {
-                long oldest = byRequest.keySet().iterator().next();
-                byRequest.remove(oldest);
-                newest = oldest == newest ? Collections.max(byRequest.keySet()) : newest;
+                byRequest.remove(byRequest.firstKey());
             }
         }
     }
