@@ -41,6 +41,7 @@ class RacesIT {
                     "org.jpmxcfs.log.util.BackgroundTaskRaces",
                     "org.jpmxcfs.log.chronicle.GroupSyncRaces",
                     "org.jpmxcfs.materializer.FlushRaces",
+                    "org.jpmxcfs.materializer.tree.ListingRaces",
                     "org.jpmxcfs.transport.raft.node.PendingCallsRaces",
                     "org.jpmxcfs.transport.raft.node.ClusterSequencerRaces",
                     "org.jpmxcfs.fuse.mount.RequestThreadsRaces",
