@@ -673,7 +673,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Mutation testing of one package with its unit tests: see docs/internals/testing.md. -->
+    <!-- Mutation testing of the classes whose names begin so, with their quick tests: see docs/internals/testing.md. -->
     <profile>
       <id>mutants</id>
       <activation>
@@ -681,10 +681,6 @@
           <name>mutants</name>
         </property>
       </activation>
-      <!-- PIT takes over Surefire's settings. -->
-      <properties>
-        <test.excluded/>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -699,8 +695,8 @@
               </dependency>
             </dependencies>
             <configuration>
-              <targetClasses>${mutants}.*</targetClasses>
-              <targetTests>${mutants}.*Test</targetTests>
+              <targetClasses>${mutants}*</targetClasses>
+              <targetTests>${mutants}*Test</targetTests>
               <!-- The modules that are built on the way have none. -->
               <failWhenNoMutations>false</failWhenNoMutations>
             </configuration>
