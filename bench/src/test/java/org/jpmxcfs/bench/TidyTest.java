@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -49,9 +50,20 @@ class TidyTest {
     }
 
     private static List<Path> sources() {
-        try (Stream<Path> files = Files.walk(ROOT, 20)) {
-            return files.filter(f -> f.toString().endsWith(".java"))
-                    .filter(f -> f.toString().contains("/src/main/"))
+        return sourcesIn(ROOT);
+    }
+
+    /** Enters no build directory: system tests leave files there that only root can read. */
+    private static List<Path> sourcesIn(Path path) {
+        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            String name = path.toString();
+            return name.endsWith(".java") && name.contains("/src/main/")
+                    ? List.of(path)
+                    : List.of();
+        }
+        try (Stream<Path> children = Files.list(path)) {
+            return children.filter(child -> !child.endsWith("target"))
+                    .flatMap(child -> sourcesIn(child).stream())
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
