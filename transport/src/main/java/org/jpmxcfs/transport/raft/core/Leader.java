@@ -142,6 +142,15 @@ final class Leader {
         return backlogBytes < settings.backlogBytesMax();
     }
 
+    /**
+     * Whether a peer's request is behind its {@linkplain Submissions#WINDOW window}. Earlier terms
+     * do not matter: a request of this term was sent after all of theirs, and within the window.
+     */
+    boolean isLate(int origin, ClientRequest request) {
+        Progress peer = peers.get(origin);
+        return peer != null && request.id() <= peer.newestRequestId - Submissions.WINDOW;
+    }
+
     void order(int origin, ClientRequest request, Step step) {
         append(origin, request, arbiter.decide(request.mutation()), step);
     }
@@ -170,6 +179,7 @@ final class Leader {
         Progress peer = peers.get(origin);
         if (peer != null) {
             peer.awaitedIndex = entry.index();
+            peer.newestRequestId = Math.max(peer.newestRequestId, request.id());
         }
     }
 
@@ -297,7 +307,7 @@ final class Leader {
                 break;
             }
             if (log.termAt(peer.nextIndex - 1) == Log.UNKNOWN) {
-                peer.awaitSnapshot(log.mark().index());
+                awaitSnapshot(peer);
                 break;
             }
             sendEntries(id, peer, step);
@@ -311,6 +321,14 @@ final class Leader {
             peer.setSentCommitted(log.committedIndex());
             step.send(id, new Message.Committed(termState.term(), log.committedIndex()));
         }
+    }
+
+    /**
+     * The peer gets the present state. From an older snapshot it would apply old entries again,
+     * among them any at which its tree has diverged.
+     */
+    private void awaitSnapshot(Progress peer) {
+        peer.awaitSnapshot(log.deliveredIndex());
     }
 
     /** A transfer to a peer that is away would pin the journal, and be outdated at its return. */
@@ -354,7 +372,7 @@ final class Leader {
     private void ask(int id, Progress peer, Step step) {
         long prev = peer.nextIndex - 1;
         if (log.termAt(prev) == Log.UNKNOWN) {
-            peer.awaitSnapshot(log.mark().index());
+            awaitSnapshot(peer);
         } else {
             peer.asked(step.nowNanos);
             sendAppend(id, peer, prev, List.of(), step);
@@ -470,7 +488,7 @@ final class Leader {
         } else if (peer.rate.isMeasured(nowNanos)) {
             long missingCount = log.deliveredIndex() + 1 - peer.nextIndex;
             if (peer.rate.favoursSnapshot(missingCount, snapshotSender.costBytes())) {
-                peer.awaitSnapshot(log.deliveredIndex());
+                awaitSnapshot(peer);
             }
             peer.rate.restart(nowNanos);
         }

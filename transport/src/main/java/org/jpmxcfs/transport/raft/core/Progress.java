@@ -33,6 +33,7 @@ final class Progress {
     long sentCommitted = -1;
     boolean isAwaitingCommit; // a caller of the peer waits to hear what is committed
     long awaitedIndex; // a caller of the peer waits for this entry
+    long newestRequestId; // of this start of the peer, among those ordered in this term
 
     Progress(long nextIndex, long nowNanos) {
         this.nextIndex = nextIndex;
@@ -86,6 +87,7 @@ final class Progress {
         if (restarted) {
             matchIndex = 0;
             reportedIndex = 0;
+            newestRequestId = 0;
             probe(logLastIndex + 1);
         }
         return restarted;

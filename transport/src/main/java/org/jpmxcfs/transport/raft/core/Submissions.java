@@ -20,11 +20,12 @@ import org.jpmxcfs.transport.raft.wire.Message;
  */
 final class Submissions {
     /**
-     * Largest distance between the numbers of two requests in flight. The state machine remembers
-     * 256 of each node, so that it applies every request once. The others are for the first
-     * requests of the next start, which asks what became of those in flight.
+     * The numbers of a node's requests in flight are less than this apart, and a leader drops a
+     * request that is further behind. The state machine remembers the last 256 requests of a node
+     * by their arrival. Up to half of these may be older ones that a request has overtaken, so each
+     * copy that a leader orders is still remembered, and is not applied a second time.
      */
-    static final int WINDOW = 224;
+    static final int WINDOW = 128;
 
     /**
      * The pause between two repetitions doubles so often: a slow line must not carry mostly copies.
@@ -78,10 +79,13 @@ final class Submissions {
         }
     }
 
-    /** Orders requests of a node as far as there is room; the node sends the others again. */
+    /**
+     * Orders requests of a node as far as there is room; the node sends the others again. Nobody
+     * waits for a late copy, which a failed link can deliver when it works again.
+     */
     void order(int origin, List<ClientRequest> requests, Step step) {
         for (ClientRequest request : requests) {
-            if (leader.hasRoom()) {
+            if (leader.hasRoom() && !leader.isLate(origin, request)) {
                 leader.order(origin, request, step);
             }
         }

@@ -102,6 +102,27 @@ class CatchUpTest {
         assertEquals(ENTRIES, leader.sentOne(AWAY, Message.Append.class).prevIndex());
     }
 
+    /** It has given up a wrong tree, and would meet the cause again after the old snapshot. */
+    @Test
+    void shouldTakeANewSnapshotForAPeerThatNeedsOneAgain() {
+        // given
+        leader.acknowledgedBy(2, AWAY);
+        leader.take(new Input.DropAllowed(10));
+        leader.take(new Input.SnapshotTaken(29, 10, new byte[32]));
+        long restarted = PEER_INCARNATION + 1;
+
+        // when
+        leader.receive(AWAY, new Message.HeartbeatReply(leader.term(), 0, restarted, false));
+        leader.receive(
+                AWAY,
+                new Message.AppendReply(
+                        leader.term(), false, leader.lastIndex(), 0, 0, restarted, false, 0));
+
+        // then
+        assertEquals(List.of(), leader.sent(AWAY, Message.SnapshotChunk.class));
+        assertTrue(leader.effects.contains("snapshot"), leader.effects::toString);
+    }
+
     @Test
     void shouldKeepWaitingForTheSnapshotWhenThePeerRepeatsItsPosition() {
         reportEmptyJournal();

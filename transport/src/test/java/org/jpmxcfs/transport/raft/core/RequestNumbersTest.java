@@ -28,8 +28,9 @@ class RequestNumbersTest {
     private final RequestNumbers numbers =
             new RequestNumbers(new Identity(1, DISTANCE << Integer.SIZE, 100), state);
 
+    /** It skips a window of 128 numbers, and the distance. */
     @ParameterizedTest(name = "the state knows {0}")
-    @CsvSource({"99, 100", "100, 329", "500, 729"})
+    @CsvSource({"99, 100", "100, 233", "500, 633"})
     void shouldSkipWhatAnEarlierStartMayHaveInFlightIfTheDiskIsAnOlderCopy(long known, long first) {
         newestKnown = known;
 
@@ -42,6 +43,7 @@ class RequestNumbersTest {
 
         newestKnown = 5000;
 
-        assertEquals(List.of(5229L, 5230L), List.of(numbers.next(), numbers.next()));
+        long first = newestKnown + Submissions.WINDOW + DISTANCE;
+        assertEquals(List.of(first, first + 1), List.of(numbers.next(), numbers.next()));
     }
 }
