@@ -79,7 +79,7 @@ public record MemberReport(
     }
 
     /** Whether this is known to come from a program that cannot restart the checksum. */
-    boolean lacksChecksumRestart() {
+    public boolean lacksChecksumRestart() {
         return term != null && restartsChecksum == null;
     }
 

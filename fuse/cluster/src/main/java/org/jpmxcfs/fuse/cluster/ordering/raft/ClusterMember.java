@@ -401,7 +401,7 @@ public final class ClusterMember extends ClusterOrdering {
                 exchange.verification(),
                 exchange.ownReport(System.currentTimeMillis()),
                 trouble(),
-                sequencer.warning().orElse(""),
+                sequencer.warning().or(exchange::divergenceWarning).orElse(""),
                 fencingRisk(now.members()),
                 sequencer.quorumLossesLastDay(),
                 sequencer.electionsLastDay());
@@ -507,8 +507,8 @@ public final class ClusterMember extends ClusterOrdering {
         exchange.applied(entry, outcome);
     }
 
-    private void replaced() {
-        loop.executor().execute(exchange::replaced);
+    private void replaced(long index) {
+        loop.executor().execute(() -> exchange.replaced(index));
     }
 
     /** Logs what happens in the cluster, and passes it on; on the loop thread. */

@@ -27,7 +27,11 @@ import org.slf4j.LoggerFactory;
  * damaged memory or a damaged database with the same history: only a digest over the state itself
  * does, {@link ClusterVerification}.
  *
- * <p>All methods but {@link #isDivergent} and {@link #onUnreadable} are called by the loop thread.
+ * <p>Two releases can give a late copy of a request different outcomes, and still have equal trees.
+ * So beside another release a different checksum proves nothing, and the digests decide.
+ *
+ * <p>All methods but {@link #isDivergent}, {@link #warning} and {@link #onUnreadable} are called by
+ * the loop thread.
  */
 final class Divergence {
     /** Why a node with a wrong state takes no changes. */
@@ -60,6 +64,15 @@ final class Divergence {
 
         /** Whether the voters that are online are a majority without this node. */
         boolean isMajorityElsewhere();
+
+        /** Whether a voter runs another release of jpmxcfs than this node. */
+        boolean hasOtherRelease();
+
+        /**
+         * Has all members restart their checksums and compare their trees; {@link #onRestarted}
+         * follows. Returns false if a member's release cannot do that.
+         */
+        boolean restartChecksums();
     }
 
     private final int nodeId;
@@ -71,6 +84,7 @@ final class Divergence {
     private int undecidedCount; // comparisons in which nodes differed and no majority was known
     private volatile boolean divergent;
     private volatile boolean unreadable;
+    private volatile long differedIndex; // 0 once the state is known to be right as of that entry
 
     Divergence(int nodeId, Remedy remedy) {
         this.nodeId = nodeId;
@@ -80,6 +94,16 @@ final class Divergence {
     /** Whether this node's state is known to differ from that of the majority. */
     boolean isDivergent() {
         return divergent;
+    }
+
+    /** That the copy which has replaced the state may not have ended a divergence. */
+    Optional<String> warning() {
+        long index = differedIndex;
+        return index == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "the tree of this node differed from that of the majority as of entry %d, and the leader has sent an older copy, so the difference can return: upgrade jpmxcfs on the leader"
+                                .formatted(index));
     }
 
     /**
@@ -107,8 +131,14 @@ final class Divergence {
         }
     }
 
-    /** A snapshot has replaced this node's state: earlier checksums no longer count. */
-    void onReplaced() {
+    /** The checksums were restarted, which compares the trees: earlier ones no longer count. */
+    void onRestarted() {
+        own.clear();
+    }
+
+    /** A snapshot as of an entry has replaced the state: earlier checksums no longer count. */
+    void onReplaced(long index) {
+        confirm(index);
         own.clear();
         publishedIndex = 0;
         if (divergent) {
@@ -117,6 +147,12 @@ final class Divergence {
         }
         divergent = false;
         unreadable = false;
+    }
+
+    private void confirm(long index) {
+        if (index >= differedIndex) {
+            differedIndex = 0;
+        }
     }
 
     /** A member has published its checksums; malformed values are ignored. */
@@ -189,10 +225,10 @@ final class Divergence {
                 isUndecided |=
                         others.values().stream()
                                 .anyMatch(sums -> !sums.getOrDefault(index, mine).equals(mine));
-            } else if (!right.get().equals(mine)) {
-                requestResync(
-                        "the tree of this node differs from that of the majority as of entry "
-                                + index);
+            } else if (right.get().equals(mine)) {
+                confirm(index);
+            } else {
+                onChecksumOutvoted(index);
                 return;
             }
         }
@@ -201,6 +237,23 @@ final class Divergence {
         } else if (right.isPresent()) {
             undecidedCount = 0;
         }
+    }
+
+    private void onChecksumOutvoted(long index) {
+        if (remedy.hasOtherRelease() && remedy.restartChecksums()) {
+            LOG.info(
+                    "the checksum as of entry {} differs from that of members with another release of jpmxcfs; comparing the contents of the trees",
+                    index);
+            own.clear(); // if the restart fails, the next checksum asks again
+        } else {
+            onOutvoted("the tree of this node differs from that of the majority", index);
+        }
+    }
+
+    /** The majority has another state as of an entry. */
+    void onOutvoted(String difference, long index) {
+        differedIndex = index / INTERVAL * INTERVAL; // the last entry that checksums can confirm
+        requestResync(difference + " as of entry " + index);
     }
 
     /** The value on which more than half of the voters agree; empty if there is none. */
@@ -226,8 +279,11 @@ final class Divergence {
             return;
         }
         LOG.error(
-                "{}; this node is read-only until it has fetched the tree from another node. Check memory and disk of this machine",
-                reason);
+                "{}; this node is read-only until it has fetched the tree from another node. {}",
+                reason,
+                remedy.hasOtherRelease()
+                        ? "The members run different releases of jpmxcfs, which can cause this: upgrade all of them"
+                        : "Check memory and disk of this machine");
         divergent = true;
         remedy.resync();
     }

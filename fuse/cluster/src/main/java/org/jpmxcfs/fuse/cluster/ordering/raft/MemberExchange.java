@@ -1,15 +1,21 @@
 package org.jpmxcfs.fuse.cluster.ordering.raft;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.status.MemberReport;
+import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.tree.ChecksumRestart;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.broadcast.StatusReceiver;
 import org.jpmxcfs.transport.netty.NettyLinks;
@@ -111,6 +117,11 @@ final class MemberExchange {
         return verification;
     }
 
+    /** See {@link Divergence#warning}. */
+    Optional<String> divergenceWarning() {
+        return divergence.warning();
+    }
+
     /** What this member says about itself now. */
     MemberReport ownReport(long timeMillis) {
         return ClusterFacts.report(
@@ -160,6 +171,9 @@ final class MemberExchange {
     /** This member has applied an entry. */
     void applied(Entry entry, Outcome outcome) {
         divergence.onApplied(entry.index(), materializer.tree().checksum());
+        if (ChecksumRestart.isIn(entry)) {
+            divergence.onRestarted();
+        }
         verification.applied(entry);
         if (outcome.isDone() && materializer.tree().isSealed()) {
             // The others wait to hear that this member has applied the decision.
@@ -167,9 +181,9 @@ final class MemberExchange {
         }
     }
 
-    /** A snapshot has replaced this member's state. */
-    void replaced() {
-        divergence.onReplaced();
+    /** A snapshot as of this entry has replaced this member's state. */
+    void replaced(long index) {
+        divergence.onReplaced(index);
         verification.replaced();
         rejoin.finish();
         watch.execute(this::publishNewQuorum);
@@ -198,9 +212,9 @@ final class MemberExchange {
             divergence.compare();
             publishDigest();
             if (verification.isOutvoted(voters)) {
-                divergence.requestResync(
-                        "the contents of this node's tree differ from those of the majority as of entry "
-                                + verification.index());
+                divergence.onOutvoted(
+                        "the contents of this node's tree differ from those of the majority",
+                        verification.index());
             }
         } catch (RuntimeException e) {
             LOG.error("the trees of the nodes could not be compared; retrying", e);
@@ -262,6 +276,27 @@ final class MemberExchange {
         @Override
         public boolean isMajorityElsewhere() {
             return 2 * voters.stream().filter(reports::isOnline).count() > voters.size();
+        }
+
+        @Override
+        public boolean hasOtherRelease() {
+            return reportsOfVoters()
+                    .anyMatch(report -> !ProgramVersion.current().equals(report.version()));
+        }
+
+        @Override
+        public boolean restartChecksums() {
+            if (reportsOfVoters().anyMatch(MemberReport::lacksChecksumRestart)) {
+                return false;
+            }
+            int pid = (int) ProcessHandle.current().pid();
+            Mutation restart = ChecksumRestart.message(pid, identity.nodeName());
+            watch.execute(() -> sequencer.submit(restart, Processes.self()));
+            return true;
+        }
+
+        private Stream<MemberReport> reportsOfVoters() {
+            return voters.stream().map(reports::of).flatMap(Optional::stream);
         }
     }
 }

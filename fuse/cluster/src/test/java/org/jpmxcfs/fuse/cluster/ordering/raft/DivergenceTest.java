@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +26,9 @@ class DivergenceTest {
         long applied;
         long sum;
         int resyncs;
+        int restarts;
+        boolean isBesideOtherRelease;
+        boolean canRestart = true;
         boolean isMajorityLinked;
         int published;
         byte[] told = {};
@@ -46,7 +50,7 @@ class DivergenceTest {
         void take(Peer other) {
             applied = other.applied;
             sum = other.sum;
-            divergence.onReplaced();
+            divergence.onReplaced(applied);
         }
 
         @Override
@@ -64,6 +68,17 @@ class DivergenceTest {
         @Override
         public boolean isMajorityElsewhere() {
             return isMajorityLinked;
+        }
+
+        @Override
+        public boolean hasOtherRelease() {
+            return isBesideOtherRelease;
+        }
+
+        @Override
+        public boolean restartChecksums() {
+            restarts++;
+            return canRestart;
         }
     }
 
@@ -85,6 +100,92 @@ class DivergenceTest {
 
     private List<Integer> divergent() {
         return peers.stream().filter(p -> p.divergence.isDivergent()).map(p -> p.id).toList();
+    }
+
+    /** Node 1 of three computes another checksum than the others from entry 65 on. */
+    private Peer differingPeer() {
+        cluster(3);
+        peers.forEach(peer -> peer.apply(64));
+        peers.get(0).sum++;
+        peers.forEach(peer -> peer.apply(64));
+        return peers.get(0);
+    }
+
+    @Test
+    void shouldLetTheTreesDecideIfAnotherReleaseHasAnotherChecksum() {
+        // given
+        Peer upgraded = differingPeer();
+        upgraded.isBesideOtherRelease = true;
+
+        // when it notices, and passes another compared entry before the restart is ordered
+        compareAll();
+        peers.forEach(peer -> peer.apply(64));
+        upgraded.sum = peers.get(1).sum;
+        upgraded.divergence.onRestarted();
+        compareAll();
+
+        // then
+        assertEquals(1, upgraded.restarts);
+        assertEquals(List.of(), divergent());
+    }
+
+    @Test
+    void shouldAskAgainIfTheRestartOfTheChecksumsWasNotOrdered() {
+        Peer upgraded = differingPeer();
+        upgraded.isBesideOtherRelease = true;
+        compareAll();
+
+        peers.forEach(peer -> peer.apply(64));
+        compareAll();
+
+        assertEquals(2, upgraded.restarts);
+    }
+
+    @Test
+    void shouldFetchTheTreeAndNameTheReleasesIfTheyCannotRestartTheirChecksums() {
+        Peer upgraded = differingPeer();
+        upgraded.isBesideOtherRelease = true;
+        upgraded.canRestart = false;
+
+        String logged;
+        try (Logged log = Logged.by(Divergence.class)) {
+            compareAll();
+            logged = String.join("\n", log.messages());
+        }
+
+        assertEquals(1, upgraded.resyncs);
+        assertTrue(logged.contains("different releases"), logged);
+        assertFalse(logged.contains("memory"), logged);
+    }
+
+    @Test
+    void shouldWarnAfterAnOlderCopyUntilTheEntryOfTheDifferenceIsConfirmed() {
+        // given
+        Peer wrong = differingPeer();
+        compareAll();
+
+        // when the leader's copy is as of entry 0
+        wrong.take(new Peer(4));
+        wrong.apply(64);
+        compareAll();
+        String warning = wrong.divergence.warning().orElse("");
+        wrong.apply(64);
+        compareAll();
+
+        // then
+        assertTrue(warning.contains("as of entry 128"), warning);
+        assertEquals(Optional.empty(), wrong.divergence.warning());
+    }
+
+    @Test
+    void shouldNotWarnAfterACopyOfThePresentTree() {
+        Peer wrong = differingPeer();
+        compareAll();
+
+        wrong.take(peers.get(1));
+
+        assertEquals(1, wrong.resyncs);
+        assertEquals(Optional.empty(), wrong.divergence.warning());
     }
 
     @Test
