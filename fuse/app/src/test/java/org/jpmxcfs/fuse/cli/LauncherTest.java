@@ -323,6 +323,23 @@ class LauncherTest {
     }
 
     @Test
+    void shouldLimitTheCompilerThreadsUnlessTheUserChoosesTheirNumber() throws Exception {
+        // given the Java of this test on 256 processors, which prints its number of such threads
+        java(
+                """
+                '%s/bin/java' -XX:ActiveProcessorCount=256 $(%s | grep '^-XX:') -XX:+PrintFlagsFinal -version |
+                    sed -n 's/.* CICompilerCount *= \\([0-9]*\\).*/\\1/p'
+                """
+                        .formatted(System.getProperty("java.home"), SAY));
+
+        // then
+        assertEquals("2\n", launch("mount", "-f").out());
+        assertEquals("2\n", launch("journal", "stat").out());
+        javaOptions = "-XX:CICompilerCount=4";
+        assertEquals("4\n", launch("mount", "-f").out());
+    }
+
+    @Test
     void shouldStayInTheForegroundWhenAsked() throws Exception {
         // given
         java("echo \"$@\"; exit 3");
