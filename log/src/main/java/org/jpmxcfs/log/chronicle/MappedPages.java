@@ -13,8 +13,10 @@ import net.openhft.posix.PosixAPI;
  * writes to its own journal: 12 KB on ext4, three times the page itself. Preparing all pages until
  * the next sync at once costs that only once.
  *
- * <p>Mapped pages count as memory of the process, up to a whole segment, although they are never
- * written again.
+ * <p>Filled pages count as memory of the process, although they are never written again. Chronicle
+ * keeps the first chunk of a segment mapped beside the present one, so they would take up to 16
+ * MiB. The kernel releases no locked page: a process that locks its memory must unlock each new
+ * chunk, and keeps what it has filled before that until the chunk is unmapped.
  */
 final class MappedPages {
     // <linux/mman.h>

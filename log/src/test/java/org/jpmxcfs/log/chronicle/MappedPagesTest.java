@@ -34,6 +34,7 @@ class MappedPagesTest {
     private static final int PAGES = 16;
     private static final int CHUNK_BYTES = 4 << 20;
     private static final int RELEASED_BYTES = 16 << 20;
+    private static final int RECORD_BYTES = 16 << 10; // a larger one is written by a system call
 
     @TempDir Path directory;
 
@@ -109,6 +110,27 @@ class MappedPagesTest {
             for (long position = 0; position < RELEASED_BYTES; position += Long.BYTES) {
                 assertEquals(position, mapped.readLong(position));
             }
+        }
+    }
+
+    @Test
+    @Tag("mapped")
+    void shouldReleaseTheFirstChunkOfASegmentThatStaysMapped() throws IOException {
+        Assumptions.assumeFalse(
+                DiskSpace.isCopyOnWrite(directory), "segments are not mapped on this file system");
+        Path segments = directory.resolve("journal");
+        Mutation write = new Mutation.Write(Location.of("a"), 0, new byte[RECORD_BYTES]);
+        try (ChronicleJournal journal =
+                ChronicleJournal.open(JournalConfig.of(segments, "boot"), new ManualClock())) {
+            // when
+            for (int index = 1; index <= RELEASED_BYTES / RECORD_BYTES; index++) {
+                journal.append(new Entry(index, 0, 0, 0, 0, write));
+            }
+
+            // then
+            Path name = JournalDirectory.list(segments).get(0).getFileName();
+            long kept = residentBytes(segments.resolve(JournalDirectory.QUEUE).resolve(name));
+            assertTrue(kept > 0 && kept < 6 << 20, kept + " bytes are in memory");
         }
     }
 
