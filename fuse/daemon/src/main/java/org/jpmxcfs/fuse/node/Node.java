@@ -110,7 +110,7 @@ public final class Node extends NodePart implements Mounted {
         started(storage.retention()).start();
         storage.beginAudit(engine);
         engine.follow();
-        memory.start();
+        memory.start(List.of(config.data().path(), config.data().journal())); // it may be a link
         // A script may use the web UI at once. At a boot, Corosync must not wait for it.
         if (!ServiceNotice.isAwaited()) {
             services.awaitHistoryServices().ifPresent(notices::add); // it is logged already

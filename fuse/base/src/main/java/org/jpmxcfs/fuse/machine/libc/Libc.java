@@ -125,6 +125,12 @@ public final class Libc {
 
         int munlockall();
 
+        int madvise(long address, long bytes, int advice);
+
+        int mincore(long address, long bytes, byte[] pages);
+
+        int getpagesize();
+
         int getrlimit(int resource, long[] limits);
 
         int setrlimit(int resource, long[] limits);

@@ -1,10 +1,9 @@
 package org.jpmxcfs.fuse.machine.libc;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -16,33 +15,26 @@ import org.slf4j.LoggerFactory;
  * Keeps the memory of a daemon small, and optionally in RAM, so that no call waits for swap or for
  * evicted code.
  *
- * <p>A page is locked when the process first touches it. Once a minute, the shared mappings are
- * unlocked again: they are the journal, the index and the buffers of IPC clients, which can be
- * large. Memory that Java unmaps, as when its heap shrinks, loses its lock at once.
+ * <p>A page is locked when the process first touches it. Once a minute, the journal, the index and
+ * the buffers of IPC clients are unlocked again, because they can be large. Memory that Java
+ * unmaps, as when its heap shrinks, loses its lock at once.
+ *
+ * <p>Only locked memory gets {@link HugePages}: swapping would split them, and each collapse would
+ * read the swapped pages back.
  */
 public final class ResidentMemory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ResidentMemory.class);
 
     private static final long RELEASE_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long SMALL_HEAP_BYTES = 48 << 20;
-    private static final Path MAPPINGS = Path.of("/proc/self/maps");
+    private static final String IPC_BUFFERS = "/shm/qb-"; // libqb's files in /dev/shm
 
     private static final int RLIMIT_MEMLOCK = 8;
     private static final int MCL_CURRENT_FUTURE_ONFAULT = 1 | 2 | 4;
 
-    /** A line of {@link #MAPPINGS}. */
-    private record Mapping(long start, long end, boolean isShared, boolean isOfMalloc) {
-        static Mapping parse(String line) {
-            String[] fields = line.split("[- ]", 3);
-            return new Mapping(
-                    Long.parseUnsignedLong(fields[0], 16),
-                    Long.parseUnsignedLong(fields[1], 16),
-                    fields[2].charAt(3) == 's',
-                    line.endsWith(" [heap]")); // the launcher allows malloc no other arena
-        }
-    }
-
     private final boolean isLocked;
+    private final List<String> dataPrefixes = new ArrayList<>(); // complete before the task starts
+    private final HugePages hugePages = new HugePages();
     private final BackgroundTask task =
             new BackgroundTask(
                     "memory",
@@ -77,8 +69,17 @@ public final class ResidentMemory implements AutoCloseable {
         return isLocked;
     }
 
-    /** Releases what the start of the daemon has left, and from then on what becomes unused. */
-    public void start() {
+    /**
+     * Releases what the start of the daemon has left, and from then on what becomes unused.
+     *
+     * @param dataDirectories mapped files below these do not stay locked
+     */
+    public void start(List<Path> dataDirectories) throws IOException {
+        for (Path directory : dataDirectories) {
+            if (Files.exists(directory)) {
+                dataPrefixes.add(directory.toRealPath() + "/");
+            }
+        }
         Runtime java = Runtime.getRuntime();
         if (java.totalMemory() - java.freeMemory() > SMALL_HEAP_BYTES) {
             System.gc(); // after a large replay; a quiet daemon might not collect for days
@@ -99,13 +100,21 @@ public final class ResidentMemory implements AutoCloseable {
             trimMalloc();
             return RELEASE_EVERY_NANOS;
         }
-        unlock(Mapping::isOfMalloc); // the kernel discards no locked page
+        List<MemoryMapping> mappings = MemoryMapping.readAll();
+        unlock(mappings, MemoryMapping::isOfMalloc); // the kernel discards no locked page
         trimMalloc();
         if (!lockAll()) {
             throw new IOException("mlockall has failed, so the daemon may be swapped out");
         }
-        unlock(Mapping::isShared);
+        unlock(mappings, this::isDataOrIpcBuffer);
+        hugePages.collapse(mappings, task::isStopped);
         return RELEASE_EVERY_NANOS;
+    }
+
+    private boolean isDataOrIpcBuffer(MemoryMapping mapping) {
+        String file = mapping.name();
+        return mapping.isShared()
+                && (file.contains(IPC_BUFFERS) || dataPrefixes.stream().anyMatch(file::startsWith));
     }
 
     /** Returns freed native memory to the system, such as the 10 MiB of Java's compiler. */
@@ -118,18 +127,11 @@ public final class ResidentMemory implements AutoCloseable {
     }
 
     /** A mapping may be gone by now. What has taken its place is locked again a minute later. */
-    private static void unlock(Predicate<Mapping> isChosen) throws IOException {
-        for (Mapping mapping : readMappings()) {
+    private static void unlock(List<MemoryMapping> mappings, Predicate<MemoryMapping> isChosen) {
+        for (MemoryMapping mapping : mappings) {
             if (isChosen.test(mapping)) {
                 Libc.FUNCTIONS.munlock(mapping.start(), mapping.end() - mapping.start());
             }
-        }
-    }
-
-    private static List<Mapping> readMappings() throws IOException {
-        // The names of files may be any bytes.
-        try (BufferedReader in = Files.newBufferedReader(MAPPINGS, StandardCharsets.ISO_8859_1)) {
-            return in.lines().map(Mapping::parse).toList();
         }
     }
 }
