@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.ops.WaitingWrites;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.StallWatch;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * no other thread. An overwrite on one CPU takes 28 µs this way, and 42 µs if all threads receive
  * requests. Before a thread waits for something slow, it returns its turn. Only if no turn is left,
  * another thread receives what comes meanwhile: a spare one, or a new one. So a request waits for
- * others only if {@link #COUNT_MAX} of them wait.
+ * others only if {@link #COUNT_MAX} of them wait. A change on a single node is usually quick, so
+ * its thread loses the turn only if the disk stalls it.
  *
  * <p>If every change waits, two threads have a turn, so that the changes of a single client wake no
  * other thread. If the binding itself waits, as libfuse does for a path, more threads have one, and
@@ -47,6 +50,7 @@ public final class RequestThreads {
     private final boolean isBindingWaiting;
     private final ThreadLocal<Worker> current = new ThreadLocal<>();
     private final CountDownLatch gone = new CountDownLatch(1); // the last thread has ended
+    private volatile StallWatch<Worker> watch; // null unless it has started with a single turn
     private volatile boolean isEnded;
     private volatile boolean isMountGone;
 
@@ -63,7 +67,7 @@ public final class RequestThreads {
     private static final class Worker {
         final int id = Libc.threadId();
         volatile boolean isReceiving;
-        boolean hasTurn; // used by the thread alone
+        final AtomicBoolean hasTurn = new AtomicBoolean(); // only the thread itself sets it
     }
 
     /** Receives and answers the requests of one thread, with buffers of its own. */
@@ -111,6 +115,7 @@ public final class RequestThreads {
     public synchronized void start(int stackBytes, Supplier<? extends Receiver> receivers) {
         this.stackBytes = stackBytes;
         this.receivers = receivers;
+        watch = turnsMax == 1 ? new StallWatch<>("fuse-watch", this::passTurn) : null;
         for (int i = 0; i < turnsMax; i++) {
             startThread();
         }
@@ -139,6 +144,7 @@ public final class RequestThreads {
                         passTurn();
                     }
                     receiver.answer(size);
+                    endWatch(worker);
                 } else if (size < 0) {
                     isMountGone = true;
                     end();
@@ -148,13 +154,15 @@ public final class RequestThreads {
             Thread.currentThread().interrupt();
         } finally {
             passTurn();
-            ended(worker);
+            if (ended(worker) && watch != null) {
+                watch.close();
+            }
         }
     }
 
     /** Returns false if this thread is to end: enough others are spare, or no more is received. */
     private boolean takeTurn(Worker worker) throws InterruptedException {
-        if (!worker.hasTurn) {
+        if (!worker.hasTurn.get()) {
             synchronized (this) {
                 if (turns >= turnsMax && spare >= SPARE_MAX) {
                     return false;
@@ -169,7 +177,7 @@ public final class RequestThreads {
                 }
                 turns++;
             }
-            worker.hasTurn = true;
+            worker.hasTurn.set(true);
         }
         return !isEnded;
     }
@@ -177,10 +185,30 @@ public final class RequestThreads {
     /** Returns the turn of this thread, which is about to wait for something slow. */
     public void passTurn() {
         Worker worker = current.get();
-        if (worker == null || !worker.hasTurn) {
+        if (worker != null) {
+            endWatch(worker);
+            passTurn(worker);
+        }
+    }
+
+    /** This thread loses its turn if the rest of its present request stalls. */
+    public void passTurnIfStalled() {
+        Worker worker = current.get();
+        if (watch != null && worker != null && worker.hasTurn.get()) {
+            watch.begin(worker);
+        }
+    }
+
+    private void endWatch(Worker worker) {
+        if (watch != null) {
+            watch.end(worker);
+        }
+    }
+
+    private void passTurn(Worker worker) {
+        if (!worker.hasTurn.compareAndSet(true, false)) {
             return;
         }
-        worker.hasTurn = false;
         synchronized (this) {
             turns--;
             if (turns > 0 || isEnded) {
@@ -203,12 +231,14 @@ public final class RequestThreads {
         }
     }
 
-    private synchronized void ended(Worker worker) {
+    /** Returns whether this was the last thread. */
+    private synchronized boolean ended(Worker worker) {
         workers.remove(worker);
         count--;
         if (count == 0) {
             gone.countDown();
         }
+        return count == 0;
     }
 
     /** Whether the kernel has said that no more requests come. */

@@ -134,6 +134,13 @@ class RequestThreadsTest {
         }
     }
 
+    /** As on a single node whose disk stalls its appends. */
+    @Test
+    void shouldReceiveRequestsWhileOthersStall() throws Exception {
+        RequestThreads single = new RequestThreads(Path.of("/mnt"), false);
+        assertReceivingWhileOthersWait(single, single::passTurnIfStalled, 3);
+    }
+
     /** As in libfuse, which waits for a path. */
     @ParameterizedTest
     @ValueSource(ints = {1, 9, 100})

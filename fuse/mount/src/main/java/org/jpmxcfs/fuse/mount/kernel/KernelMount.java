@@ -75,6 +75,7 @@ public final class KernelMount implements Mount {
         files = new FileRequests(operations, cache, nodes);
         directories = new DirectoryRequests(operations, cache, nodes);
         operations.onWait(threads::passTurn);
+        operations.onAppend(threads::passTurnIfStalled);
     }
 
     /** Begins to serve a new mount. */

@@ -67,6 +67,7 @@ public class TreeOperations {
     private final long appendNanosMax;
     private final WaitingWrites waitingWrites = new WaitingWrites(WaitingWrites.WAIT_MAX);
     private volatile Runnable beforeWait = () -> {};
+    private volatile Runnable beforeAppend = () -> {};
 
     /**
      * Serves the present tree and changes it through {@code sequencer}.
@@ -465,6 +466,11 @@ public class TreeOperations {
         beforeWait = action;
     }
 
+    /** Sets what runs in place of that before a change that waits only if the disk stalls. */
+    public void onAppend(Runnable action) {
+        beforeAppend = action;
+    }
+
     /** The location of the entry with this inode, whether or not it still exists. */
     public Location at(long inode) {
         String computed = ComputedInodes.includes(inode) ? computedNames.get(inode) : null;
@@ -523,6 +529,8 @@ public class TreeOperations {
         // A partial change reads the present content first.
         if (sequencer.isWaiting() || isEvicted(trees.get(), at)) {
             beforeWait.run();
+        } else {
+            beforeAppend.run();
         }
         String ofWorker = author.isApiWorker() ? trees.get().pathOf(at) : null;
         long afterIndex = trees.get().appliedIndex();
