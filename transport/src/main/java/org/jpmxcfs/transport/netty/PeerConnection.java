@@ -98,6 +98,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                     PooledByteBufAllocator.defaultNormalCacheSize(),
                     /* useCacheForAllThreads= */ false);
 
+    /** What a connection sends before the thread serves its other connections and its timers. */
+    private static final int TURN_BYTES = 256 << 10;
+
     private static final long FAREWELL_SECONDS_MAX = 1;
 
     private final NettyLinks links;
@@ -118,6 +121,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private long queuedBytes;
     private final Map<String, byte[]> unsentValues = new LinkedHashMap<>();
     private boolean isValueNext;
+    private long sentBytes; // since the connection was made
+    private boolean isTurnScheduled;
     private boolean isSending;
     private boolean hasUnflushedMessages;
 
@@ -557,20 +562,34 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         sendQueued();
     }
 
+    /** Returns after {@link #TURN_BYTES}, so that a large backlog delays no heartbeat. */
     private void sendQueued() {
         if (isSending) { // flushing can call this again
             return;
         }
         isSending = true;
+        long endBytes = sentBytes + TURN_BYTES;
         try {
-            while (channel.isWritable() && writeNext()) {
-                while (channel.isWritable() && writeNext()) {
+            while (sentBytes < endBytes && channel.isWritable() && writeNext()) {
+                while (sentBytes < endBytes && channel.isWritable() && writeNext()) {
                     continue; // one run of TLS for all
                 }
                 channel.flush();
             }
         } finally {
             isSending = false;
+        }
+        if (sentBytes >= endBytes && !isTurnScheduled) {
+            isTurnScheduled = true;
+            // Unlike an executed task, a scheduled one runs only after the sockets were served.
+            var unused = channel.eventLoop().schedule(this::takeTurn, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void takeTurn() {
+        isTurnScheduled = false;
+        if (stage == Stage.OPEN) {
+            sendQueued();
         }
     }
 
@@ -608,6 +627,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     private void write(ByteBuf bytes) {
+        sentBytes += bytes.readableBytes();
         channel.write(bytes, channel.voidPromise());
     }
 
