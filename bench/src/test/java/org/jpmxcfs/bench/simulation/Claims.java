@@ -114,6 +114,11 @@ final class Claims {
                 requiredIndex = 0;
             }
             leaderHeardNanos = Math.max(leaderHeardNanos, majorityHeardNanos());
+            long committed = node.replica().log().committedIndex();
+            if (committed > node.replica().log().deliveredIndex()) { // it says so to itself
+                notices.addLast(new Notice(committed, now));
+                toldIndex = Math.max(toldIndex, committed);
+            }
         }
     }
 

@@ -88,6 +88,12 @@ public enum ClusterScenario implements LongConsumer {
     /** Each sync of one follower takes seconds, while the others are fast and busy. */
     SLOW_FOLLOWER(Outages::playSlowFollower),
 
+    /** A backup stalls appends for seconds, and syncs for longer than the quorum lasts. */
+    BACKUP(Outages::playBackup),
+
+    /** The disk of the leader finishes no write any more. */
+    HANGING_LEADER_DISK(Outages::playHangingLeaderDisk),
+
     /** Networks and disks stall for longer than the quorum lasts. */
     LONG_STALL(Outages::playLong),
 

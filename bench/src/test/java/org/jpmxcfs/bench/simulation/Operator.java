@@ -234,6 +234,10 @@ final class Operator {
     private void awaitRest() {
         run.runFor(SECONDS);
         run.runUntil("operator: the end of all moves", QUORUM_NANOS_MAX, run.moves()::isIdle);
+        run.runUntil(
+                "operator: the end of all writes",
+                QUORUM_NANOS_MAX,
+                () -> run.nodes().stream().noneMatch(node -> node.isUp() && node.isWriting()));
     }
 
     /** A member loses its data directory with its key, so it is removed and joins again. */

@@ -17,8 +17,15 @@ final class Outages {
     private final List<SimulatedNode> members;
 
     private Outages(long seed) {
-        random = new SplittableRandom(seed);
-        Plan plan = Plan.calm(2 + random.nextInt(4)).withSyncsAlways(random.nextBoolean());
+        this(seed, new SplittableRandom(seed));
+    }
+
+    private Outages(long seed, RandomGenerator random) {
+        this(seed, random, Plan.calm(2 + random.nextInt(4)).withSyncsAlways(random.nextBoolean()));
+    }
+
+    private Outages(long seed, RandomGenerator random, Plan plan) {
+        this.random = random;
         run = Simulation.settled(seed, random.nextInt(4) == 0 ? plan.withObservers() : plan);
         members = run.wanted().stream().map(member -> run.node(member.id())).toList();
     }
@@ -70,6 +77,58 @@ final class Outages {
                     2 * SECONDS,
                     () -> run.clients().isAcknowledged(token));
         }
+        run.settle();
+    }
+
+    /**
+     * For a minute, a backup on some or all members stalls their appends for seconds, and each sync
+     * takes 12 s. The leader stays, and nothing is refused.
+     */
+    static void playBackup(long seed) {
+        RandomGenerator random = new SplittableRandom(seed);
+        Outages outages =
+                new Outages(seed, random, Plan.calm(2 + random.nextInt(4)).withSyncsAlways(false));
+        Simulation run = outages.run;
+        run.runFor(SECONDS);
+        run.expectSteady();
+        int leaderCount = run.oracle().leaderCount();
+        boolean isOnAll = random.nextBoolean();
+        List<SimulatedNode> busy =
+                outages.members.stream().filter(node -> isOnAll || random.nextBoolean()).toList();
+        for (SimulatedNode node : busy) {
+            node.latency(SimulatedNode.Io.BLOCKING_SYNC).slowDown(12 * SECONDS, 12 * SECONDS);
+            node.slowSync(12 * SECONDS);
+        }
+        for (int round = 0; round < 10; round++) {
+            busy.forEach(
+                    node ->
+                            node.latency(SimulatedNode.Io.WRITE)
+                                    .stall(random.nextLong(SECONDS, 6 * SECONDS)));
+            outages.work(6 * SECONDS);
+        }
+        run.settle();
+        long refused = run.clients().refusedCount();
+        Violation.unless(refused == 0, "%d changes are refused during a backup", refused);
+        Violation.unless(run.oracle().leaderCount() == leaderCount, "a backup causes an election");
+    }
+
+    /** The leader's disk hangs. The others keep saving, and it gives way and loses its quorum. */
+    static void playHangingLeaderDisk(long seed) {
+        RandomGenerator random = new SplittableRandom(seed);
+        Plan plan = Plan.calm(3 + random.nextInt(3)).withSyncsAlways(random.nextBoolean());
+        Simulation run = Simulation.settled(seed, plan);
+        SimulatedNode hanging = run.leader();
+        SimulatedNode healthy = run.node(hanging.id() % plan.nodeCount() + 1);
+        stallDisk(hanging, 3600 * SECONDS);
+        for (int second = 0; second < 15; second++) {
+            long token = run.clients().submit(healthy);
+            run.runUntil(
+                    "another node saves", 2500 * MILLIS, () -> run.clients().isAcknowledged(token));
+            run.runFor(SECONDS);
+        }
+        Violation.unless(run.leader() != hanging, "a leader whose disk hangs stays");
+        Violation.unless(!hanging.claims().isQuorate(), "a node whose disk hangs keeps its quorum");
+        hanging.crash();
         run.settle();
     }
 

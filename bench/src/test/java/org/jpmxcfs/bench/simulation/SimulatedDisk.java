@@ -197,6 +197,14 @@ final class SimulatedDisk {
         return mark.index() + entries.size();
     }
 
+    long lastTerm() {
+        return entries.isEmpty() ? mark.term() : entries.get(entries.size() - 1).term();
+    }
+
+    Ballot ballot() {
+        return ballot;
+    }
+
     Doubt doubt() {
         return doubt;
     }

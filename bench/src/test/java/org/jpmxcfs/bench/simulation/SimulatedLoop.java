@@ -6,8 +6,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The thread that owns a replica, for one start of a node. It carries out the effects of a step in
- * order, each in its time, and inputs wait meanwhile.
+ * The thread that owns a replica or writes for it, for one start of a node. It carries out the
+ * effects of a step in order, each in its time, and inputs wait meanwhile.
  */
 final class SimulatedLoop {
     /** Shorter times only advance the clock of this thread, which saves the simulation an event. */

@@ -7,6 +7,8 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
@@ -28,6 +30,7 @@ import org.jpmxcfs.transport.raft.core.RequestNumbers;
 import org.jpmxcfs.transport.raft.core.Source;
 import org.jpmxcfs.transport.raft.core.Step;
 import org.jpmxcfs.transport.raft.core.Submission;
+import org.jpmxcfs.transport.raft.node.BackgroundReads;
 import org.jpmxcfs.transport.raft.node.PipelinedArbiter;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
@@ -50,9 +53,11 @@ final class SimulatedNode
         WRITE(MILLIS / 50),
         /** Of entries or the tree, on another thread. */
         BACKGROUND_SYNC(4 * MILLIS),
-        /** On the replica's thread: of a vote, a truncation or a change of members. */
+        /** Among the replica's writes: of a vote, a truncation or a change of members. */
         BLOCKING_SYNC(4 * MILLIS),
         APPLY(MILLIS / 50),
+        /** Of old entries or a part of a snapshot for a peer, on another thread. */
+        READ(MILLIS),
         /** Taking or installing one, on another thread. */
         SNAPSHOT(55 * MILLIS);
 
@@ -74,6 +79,10 @@ final class SimulatedNode
     private long repliedNanos; // when the newest of them has arrived
     private Replica replica; // null while down
     private SimulatedLoop loop; // of the newest start
+    private SimulatedLoop writer; // likewise; it carries out the replica's writes
+    private int writingCount; // steps whose writes the replica waits for
+    private BackgroundReads<Long, List<Entry>> entryReads;
+    private BackgroundReads<List<Long>, byte[]> snapshotReads;
     private Claims claims; // likewise
     private QuorumLease lease; // as of the last step that is carried out
     private QuorumLease readLease; // likewise
@@ -114,9 +123,13 @@ final class SimulatedNode
         return loop.isPaused();
     }
 
-    /** Whether it is paused, or blocked by its disk. */
+    /** Whether it is paused, or blocked while it applies an entry. */
     boolean isHanging() {
         return loop.isHanging();
+    }
+
+    boolean isWriting() {
+        return writingCount > 0;
     }
 
     Latency latency(Io io) {
@@ -186,6 +199,11 @@ final class SimulatedNode
 
     private void startLoop() {
         loop = new SimulatedLoop(simulation, this::wasBlocked);
+        writer = new SimulatedLoop(simulation, nanos -> {});
+        writingCount = 0;
+        Executor reader = read -> loop.later(draw(Io.READ), read);
+        entryReads = new BackgroundReads<>(reader, loop::execute, this::tick);
+        snapshotReads = new BackgroundReads<>(reader, loop::execute, this::tick);
         lease = QuorumLease.NONE;
         readLease = QuorumLease.UNLIMITED;
         alarmAtNanos = Long.MAX_VALUE;
@@ -202,6 +220,7 @@ final class SimulatedNode
 
     void crash() {
         loop.end();
+        writer.end();
         replica = null;
         state = null;
         tree = null;
@@ -301,10 +320,12 @@ final class SimulatedNode
 
     void pause(long nanos) {
         loop.pause();
+        writer.pause();
         loop.later(nanos, this::resume);
     }
 
     void resume() {
+        writer.resume();
         loop.resume();
     }
 
@@ -375,11 +396,52 @@ final class SimulatedNode
         // Of several hangs in a row, a node holds only the last against a message.
         claims.stepped(input, Math.max(arrivedNanos, loop.blockedAtNanos()));
         dies = diesSoon;
-        taken.carryOut(this, this);
+        loop.perform(this::beginStep);
+        taken.proceed(this, this);
+        if (taken.hasWrites()) {
+            writingCount++;
+            loop.perform(() -> writer.execute(() -> write(taken)));
+        }
         loop.perform(this::finishStep);
     }
 
+    private void tick() {
+        take(new Input.Tick(), simulation.now());
+    }
+
+    private void beginStep() {
+        if (!mayDie()) {
+            simulation.oracle().stepped(this);
+        }
+    }
+
+    /** One of the points at which a step can end the process; returns whether it has. */
+    private boolean mayDie() {
+        boolean isDying = dies && random.nextInt(3) == 0;
+        if (isDying) {
+            simulation.die(this);
+        }
+        return isDying;
+    }
+
+    private void write(Step step) {
+        if (!mayDie()) {
+            step.write(this);
+            writer.perform(() -> loop.execute(() -> written(step)));
+        }
+    }
+
+    private void written(Step step) {
+        writingCount--;
+        step.written(this);
+        take(new Input.Stored(1), simulation.now());
+    }
+
     private void finishStep() {
+        if (dies) {
+            simulation.die(this);
+            return;
+        }
         lease = replica.lease();
         readLease = replica.readLease();
         restUntilDue();
@@ -454,28 +516,15 @@ final class SimulatedNode
     }
 
     private void appendNow(Entry entry) {
+        long prevTerm = disk.lastTerm();
         disk.append(entry);
-        if (entry.term() != repeatedTerm || replica.termState().leader() != id) {
-            simulation.oracle().persisted(entry, replica.log().termAt(entry.index() - 1));
+        if (entry.term() != repeatedTerm || disk.ballot().votedFor() != id) {
+            simulation.oracle().persisted(entry, prevTerm);
         }
         if (isDurableAtOnce()) {
             syncLater(() -> {});
         }
-        if (dies && random.nextBoolean()) {
-            simulation.die(this);
-        }
-    }
-
-    @Override
-    public void stored() {
-        loop.perform(
-                () -> {
-                    if (dies) {
-                        simulation.die(this);
-                    } else {
-                        simulation.oracle().stepped(this);
-                    }
-                });
+        mayDie();
     }
 
     @Override
@@ -499,6 +548,11 @@ final class SimulatedNode
     }
 
     @Override
+    public boolean isStoredAtOnce() {
+        return false;
+    }
+
+    @Override
     public boolean isDurableAtOnce() {
         return !simulation.plan().syncsAlways();
     }
@@ -518,7 +572,7 @@ final class SimulatedNode
 
     @Override
     public void deliver(Entry entry, long requestId) {
-        perform(Io.APPLY, () -> apply(entry, requestId));
+        loop.perform(latency(Io.APPLY), () -> apply(entry, requestId));
     }
 
     private void apply(Entry entry, long requestId) {
@@ -578,7 +632,7 @@ final class SimulatedNode
 
     @Override
     public void dropUpTo(SnapshotMetadata mark) {
-        perform(Io.WRITE, () -> disk.dropUpTo(mark));
+        loop.perform(() -> disk.dropUpTo(mark));
     }
 
     @Override
@@ -627,7 +681,7 @@ final class SimulatedNode
     }
 
     private void perform(Io io, Runnable effect) {
-        loop.perform(latency(io), effect);
+        writer.perform(latency(io), effect);
     }
 
     private long draw(Io io) {
@@ -647,6 +701,17 @@ final class SimulatedNode
     @Override
     public List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
         return disk.entries(fromIndex, bytesMax, countMax);
+    }
+
+    @Override
+    public Optional<List<Entry>> pollEntries(long fromIndex, int bytesMax, int countMax) {
+        return entryReads.poll(fromIndex, () -> entries(fromIndex, bytesMax, countMax));
+    }
+
+    @Override
+    public Optional<byte[]> pollSnapshotBytes(SnapshotMetadata mark, long offset, int count) {
+        return snapshotReads.poll(
+                List.of(mark.index(), offset), () -> snapshotBytes(mark, offset, count));
     }
 
     @Override

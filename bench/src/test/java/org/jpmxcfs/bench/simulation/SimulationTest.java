@@ -46,6 +46,12 @@ class SimulationTest {
     }
 
     @Test
+    void shouldKeepItsLeaderDuringABackupAndReplaceOneWhoseDiskHangs() {
+        Seeds.play(FIRST, SEEDS / 25, ClusterScenario.BACKUP);
+        Seeds.play(FIRST, SEEDS / 25, ClusterScenario.HANGING_LEADER_DISK);
+    }
+
+    @Test
     void shouldElectAndSaveOnSlowMachines() {
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SLOW_SYNCS);
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SLOW_MAJORITY);

@@ -21,6 +21,7 @@ final class Follower {
     private long matchedTerm;
     private long matchedIndex; // the journal equals that of matchedTerm's leader up to here
     private long leaderStored; // the journal of the leader of matchedTerm counts up to here
+    private long leaderLastIndex; // as of its newest entries
     private long heardCommitted; // highest index that a leader said is committed
     private long announcedCommitted; // the same, also by messages that were rejected
 
@@ -64,7 +65,7 @@ final class Follower {
             return;
         }
         recoveryDoubt.heardLeader(append.echo(), append.lastIndex());
-        if (log.isInstalling) {
+        if (log.isInstalling || !log.hasRoom()) { // the leader sends the entries again
             return;
         }
         requireSameHistory(append);
@@ -79,11 +80,12 @@ final class Follower {
         long received = prev + append.entries().size();
         recordMatch(Math.max(log.committedIndex(), received));
         leaderStored = append.stored();
+        leaderLastIndex = append.lastIndex();
         learnCommitted(append.committed(), step);
         concludeCommitted();
         if (durableMatch() == matched()) {
             reply(from, prev, true, durableMatch(), 0, step);
-        } else if (received < append.lastIndex()) {
+        } else if (received <= log.storedIndex() && received < leaderLastIndex) {
             // A reply follows the sync, but the leader has more, and its window may be full.
             reply(from, received, true, durableMatch(), 0, step);
         }
@@ -140,10 +142,18 @@ final class Follower {
         }
     }
 
+    /** Further entries are stored. If a sync follows, only a leader that has more hears of it. */
+    void stored(Step step) {
+        if (durableMatch() == storedMatch() || storedMatch() < leaderLastIndex) {
+            persisted(step);
+        }
+    }
+
+    /** Only stored entries leave the leader's window, which bounds those that wait in memory. */
     void persisted(Step step) {
         if (termState.role() == Role.FOLLOWER && termState.leader() != 0 && matched() > 0) {
             concludeCommitted();
-            reply(termState.leader(), matched(), true, durableMatch(), 0, step);
+            reply(termState.leader(), storedMatch(), true, durableMatch(), 0, step);
             recoveryDoubt.caughtUp(durableMatch(), step);
         }
     }
@@ -206,6 +216,10 @@ final class Follower {
         }
     }
 
+    private long storedMatch() {
+        return Math.min(matched(), log.storedIndex());
+    }
+
     private long durableMatch() {
         return Math.min(matched(), log.durableIndex());
     }
@@ -255,7 +269,7 @@ final class Follower {
         boolean isHeld = false;
         if (follow(from, chunk.term(), chunk.mark().index(), step)) {
             isHeld = commitIfHeld(chunk.mark());
-            if (!isHeld && !log.isInstalling) {
+            if (!isHeld && !log.isInstalling && log.hasRoom()) {
                 storeChunk(chunk, step);
             }
         }
@@ -290,6 +304,7 @@ final class Follower {
         }
         snapshotBytes += chunk.bytes().length;
         step.chunk = chunk;
+        log.writes().addChunk(chunk.bytes().length);
         if (snapshotBytes >= chunk.totalBytes()) {
             log.isInstalling = true;
             step.installed = snapshotMark;

@@ -32,6 +32,9 @@ public sealed interface Input {
     /** A caller waits until another node has applied all that this one has, or has no quorum. */
     record AwaitApplied(long waitId, int node) implements Input {}
 
+    /** The disk has finished the {@linkplain Step#write writes} of the oldest steps with any. */
+    record Stored(int stepCount) implements Input {}
+
     /**
      * What earlier effects asked to be persisted is as durable as this node promises.
      *

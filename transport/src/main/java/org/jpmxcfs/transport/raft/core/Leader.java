@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -139,7 +140,7 @@ final class Leader {
     // --- append and commit ----------------------------------------------------------------------
 
     boolean hasRoom() {
-        return backlogBytes < settings.backlogBytesMax();
+        return backlogBytes < settings.backlogBytesMax() && log.hasRoom();
     }
 
     /**
@@ -241,7 +242,7 @@ final class Leader {
 
     /**
      * Sends what is due to every peer. Steps down when no majority was heard for a whole election
-     * timeout (6.2).
+     * timeout (6.2), or when its disk hangs.
      */
     void replicate(Step step) {
         long now = step.nowNanos;
@@ -255,8 +256,11 @@ final class Leader {
             long silentNanos = -log.membership().reachedByMajority(id -> -silentNanos(id, now));
             if (silentNanos >= timeoutNanos()) {
                 timeouts.steppedDown();
-                termState.loseLeader(Role.FOLLOWER, now);
-                end();
+                stepDown(now);
+                return;
+            }
+            if (isLeftBehind(now)) {
+                stepDown(now);
                 return;
             }
             timeouts.observe(silentNanos, RaftSettings.ELECTION_NANOS_MAX, now);
@@ -285,6 +289,20 @@ final class Leader {
         }
     }
 
+    private void stepDown(long nowNanos) {
+        termState.loseLeader(Role.FOLLOWER, nowNanos);
+        end();
+    }
+
+    /**
+     * Whether the disk has hung for a lease, while a majority of the others has stored entries.
+     * Without such a majority, an election would only add syncs to disks that are slow already.
+     */
+    private boolean isLeftBehind(long nowNanos) {
+        return log.committedIndex() > log.storedIndex()
+                && log.writes().waitedNanos(nowNanos) >= RaftSettings.LEASE_NANOS;
+    }
+
     /**
      * Each message renews the lease of its receiver, which may be in a minority. So a leader whose
      * timeout has grown is muted for the additional time. Late answers of a majority allow two more
@@ -300,8 +318,13 @@ final class Leader {
     }
 
     private void replicateTo(int id, Progress peer, boolean isNoticeDue, Step step) {
-        boolean isDue = isNoticeDue || peer.isAwaitingEntry() || fastPeers.contains(id);
+        boolean isUrgent = peer.isAwaitingEntry() || fastPeers.contains(id);
         while (peer.isReady(windowBytesMax())) {
+            // If this node has stored an entry first, the peer can tell the commit by itself.
+            boolean isDue =
+                    isNoticeDue
+                            || (isUrgent && peer.nextIndex <= log.storedIndex())
+                            || !log.isInMemory(peer.nextIndex);
             boolean hasEntries = peer.nextIndex <= log.lastIndex();
             if (peer.mode != Progress.Mode.PROBE && !(hasEntries && isDue)) {
                 break;
@@ -310,7 +333,9 @@ final class Leader {
                 awaitSnapshot(peer);
                 break;
             }
-            sendEntries(id, peer, step);
+            if (!sendEntries(id, peer, step)) {
+                break;
+            }
         }
         if (peer.mode == Progress.Mode.SNAPSHOT) {
             sendSnapshot(id, peer, step);
@@ -345,14 +370,20 @@ final class Leader {
         return Math.min(settings.windowBytesMax(), FLIGHT_BYTES_MAX / peers.size());
     }
 
-    private void sendEntries(int id, Progress peer, Step step) {
+    /** Returns false if the entries cannot be read, or are still being read. */
+    private boolean sendEntries(int id, Progress peer, Step step) {
         List<Entry> entries = List.of();
         if (peer.nextIndex <= log.lastIndex()) {
-            entries =
-                    log.entries(peer.nextIndex, settings.batchBytesMax(), settings.batchCountMax());
+            Optional<List<Entry>> read =
+                    log.pollEntries(
+                            peer.nextIndex, settings.batchBytesMax(), settings.batchCountMax());
+            if (read.isEmpty()) {
+                return false;
+            }
+            entries = read.get();
             if (entries.isEmpty()) { // damaged
                 peer.awaitSnapshot(peer.nextIndex);
-                return;
+                return false;
             }
         }
         int bytes = 0;
@@ -362,6 +393,7 @@ final class Leader {
         long prev = peer.nextIndex - 1;
         peer.sent(prev + entries.size(), bytes, step.nowNanos);
         sendAppend(id, peer, prev, entries, step);
+        return true;
     }
 
     /**

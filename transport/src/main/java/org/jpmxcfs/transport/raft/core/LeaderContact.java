@@ -10,7 +10,8 @@ import java.util.Map;
  * since, so its quorum ends {@link RaftSettings#LEASE_NANOS} later.
  *
  * <p>A follower's state is current as of a message of the leader, once it has applied what that
- * message said is committed. A leader's is current as of the answers of a majority.
+ * message said is committed. A leader's is current as of the answers of a majority, once it has
+ * applied what was committed then.
  *
  * <p>Unlike election timeouts, these times include pauses of this replica: its state ages in them.
  */
@@ -30,6 +31,7 @@ final class LeaderContact {
     private long currentNanos; // when the lease begins
     private boolean hasPaused; // since then
     private long pausedNanos; // the sum of those pauses
+    private long storingNanos; // the sum of the waits for the disk since then
     private QuorumLease lease = QuorumLease.NONE;
 
     LeaderContact(int self, long nowNanos) {
@@ -41,9 +43,9 @@ final class LeaderContact {
         return lease;
     }
 
-    /** How much of the lease has passed in pauses, in which no leader could be heard. */
+    /** How much of the lease has passed in pauses and waits for the disk, which cannot renew it. */
     long pausedNanos() {
-        return pausedNanos;
+        return pausedNanos + storingNanos;
     }
 
     /**
@@ -54,8 +56,12 @@ final class LeaderContact {
         return unapplied.isEmpty() && !hasPaused ? nowNanos : currentNanos;
     }
 
-    /** A step begins. */
-    void advance(long newNanos) {
+    /**
+     * A step begins.
+     *
+     * @param wasStoring whether writes have waited for the disk since the last step
+     */
+    void advance(long newNanos, boolean wasStoring) {
         long elapsedNanos = newNanos - nowNanos;
         if (elapsedNanos > RaftSettings.ELECTION_NANOS_MAX) {
             // Pauses in a row count one by one, or a slow disk would end the quorum. But messages
@@ -69,6 +75,7 @@ final class LeaderContact {
             pausedNanos += elapsedNanos;
         } else {
             backlogNanos -= elapsedNanos;
+            storingNanos += wasStoring ? elapsedNanos : 0;
         }
         nowNanos = newNanos;
     }
@@ -80,6 +87,10 @@ final class LeaderContact {
 
     /** The leader has said that entries up to {@code committedIndex} are committed. */
     void heardLeader(long committedIndex) {
+        add(committedIndex, arrivalNanos());
+    }
+
+    private void add(long committedIndex, long atNanos) {
         long newestIndex = unapplied.isEmpty() ? -1 : unapplied.getLast().committedIndex();
         if (committedIndex < newestIndex) {
             return; // a newer message has overtaken it
@@ -88,9 +99,8 @@ final class LeaderContact {
             unapplied.removeLast();
         }
         // The evidence of lag must not expire before the lease does.
-        boolean isLeaseNewer = lease.holdsAt(arrivalNanos() + RaftSettings.LEASE_NANOS);
-        unapplied.addLast(
-                new Contact(committedIndex, isLeaseNewer ? currentNanos : arrivalNanos()));
+        boolean isLeaseNewer = lease.holdsAt(atNanos + RaftSettings.LEASE_NANOS);
+        unapplied.addLast(new Contact(committedIndex, isLeaseNewer ? currentNanos : atNanos));
     }
 
     /**
@@ -118,13 +128,13 @@ final class LeaderContact {
         answeredNanos.put(peer, arrivalNanos());
     }
 
-    /** Renews the lease of a leader from the time since which a majority has answered. */
-    void leads(Membership members) {
+    /** A leader's contact is the time since which a majority has answered. */
+    void leads(Membership members, long committedIndex) {
         answeredNanos.put(self, nowNanos);
         long sinceElection =
                 members.reachedByMajority(
                         id -> answeredNanos.getOrDefault(id, electedNanos) - electedNanos);
-        renew(electedNanos + sinceElection);
+        add(committedIndex, electedNanos + sinceElection);
     }
 
     private void renew(long atNanos) {
@@ -134,6 +144,7 @@ final class LeaderContact {
             currentNanos = atNanos;
             hasPaused &= atNanos - pausedAtNanos <= 0;
             pausedNanos = hasPaused ? Math.min(pausedNanos, nowNanos - atNanos) : 0;
+            storingNanos = Math.min(storingNanos, nowNanos - atNanos - pausedNanos);
         }
     }
 }

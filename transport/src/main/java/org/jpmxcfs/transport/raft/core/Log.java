@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.raft.core;
 
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.log.util.Invariants;
@@ -8,7 +9,7 @@ import org.jpmxcfs.transport.raft.core.LogOutline.TermStart;
 
 /**
  * The journal as this replica sees it: its entries and their terms, and up to which entry they are
- * durable, committed and delivered to the state machine.
+ * stored, durable, committed and delivered to the state machine.
  */
 public final class Log {
     /** Term of an entry that the journal does not hold. */
@@ -22,16 +23,22 @@ public final class Log {
 
     private static final int DELIVERY_COUNT_MAX = 512;
 
+    /** Pending writes stay in memory, so they get only a part of a leader's backlog. */
+    private static final int BACKLOG_PER_PENDING_WRITES = 4;
+
     private final Source source;
     private final int deliveryBytesMax;
     private final List<TermStart> terms; // never empty
     private final Membership membership;
     private final int tailBytesMax;
-    private final Tail tail = new Tail(); // ends at lastIndex
+    private final Tail tail = new Tail(); // ends at lastIndex, and has all after storedIndex
+    private final PendingWrites writes = new PendingWrites();
+    private final int pendingBytesMax;
     private SnapshotMetadata mark;
     private long lastIndex; // mark.index() <= lastIndex
 
     private long lastTicket; // each entry that is appended has the next one
+    private long storedIndex;
     private long durableIndex;
     private long committedIndex; // committedIndex <= lastIndex
     private long deliveredIndex; // deliveredIndex <= committedIndex
@@ -45,6 +52,8 @@ public final class Log {
         this.membership = recovery.membership;
         this.mark = recovery.mark;
         this.lastIndex = recovery.lastIndex;
+        this.pendingBytesMax = settings.backlogBytesMax() / BACKLOG_PER_PENDING_WRITES;
+        this.storedIndex = lastIndex;
         this.durableIndex = lastIndex;
         this.committedIndex = recovery.committedIndex();
         this.deliveredIndex = recovery.appliedIndex;
@@ -69,6 +78,20 @@ public final class Log {
 
     long lastTerm() {
         return terms.get(terms.size() - 1).term();
+    }
+
+    PendingWrites writes() {
+        return writes;
+    }
+
+    /** Whether further entries or parts of a snapshot may wait for the disk. */
+    boolean hasRoom() {
+        return writes.bytes() < pendingBytesMax;
+    }
+
+    /** Entry up to which the journal survives the death of this process. */
+    long storedIndex() {
+        return storedIndex;
     }
 
     /** Entry up to which the journal is as durable as this node promises. */
@@ -139,14 +162,25 @@ public final class Log {
                 entry.index() == lastIndex + 1, "entry %d after %d", entry.index(), lastIndex);
         lastIndex = entry.index();
         appendTerm(terms, entry.index(), entry.term());
-        tail.add(entry);
+        writes.addEntry(tail.add(entry));
         membership.appended(entry);
         if (source.isDurableAtOnce()) {
-            durableIndex = entry.index();
             step.persist(entry, 0);
         } else {
             lastTicket++;
             step.persist(entry, lastTicket);
+        }
+    }
+
+    /**
+     * The disk has finished the writes of some steps. Counted from the end, no entry that has taken
+     * the place of a stored one is among them.
+     */
+    void stored(int stepCount) {
+        writes.stored(stepCount);
+        storedIndex = Math.max(storedIndex, lastIndex - writes.entryCount());
+        if (source.isDurableAtOnce()) {
+            durableIndex = storedIndex;
         }
     }
 
@@ -166,19 +200,21 @@ public final class Log {
         }
         tail.removeFrom(index);
         membership.truncateFrom(index);
+        storedIndex = Math.min(storedIndex, lastIndex);
         durableIndex = Math.min(durableIndex, lastIndex);
         step.truncateFrom = index;
     }
 
     /**
-     * Frees memory: everything appended so far is in the journal.
+     * Frees the memory of entries that can be read from the journal.
      *
      * @param replicatedIndex entries after it are still needed for a peer, and stay if they fit
      */
     void trim(long replicatedIndex) {
         long countMax =
                 lastIndex - Math.min(replicatedIndex, deliveredIndex - DELIVERED_TAIL_COUNT_MAX);
-        while (tail.size() > countMax || (tail.bytes() > tailBytesMax && tail.size() > 1)) {
+        long countMin = Math.max(1, lastIndex - storedIndex);
+        while (tail.size() > countMax || (tail.bytes() > tailBytesMax && tail.size() > countMin)) {
             tail.removeOldest();
         }
     }
@@ -191,9 +227,35 @@ public final class Log {
         if (tail.contains(fromIndex)) {
             return tail.from(fromIndex, bytesMax, countMax);
         }
+        return checked(
+                fromIndex, source.entries(fromIndex, bytesMax, countToRead(fromIndex, countMax)));
+    }
+
+    boolean isInMemory(long index) {
+        return tail.contains(index);
+    }
+
+    /** As {@link #entries}, without waiting for the disk; see {@link Source#pollEntries}. */
+    Optional<List<Entry>> pollEntries(long fromIndex, int bytesMax, int countMax) {
+        if (tail.contains(fromIndex)) {
+            return Optional.of(tail.from(fromIndex, bytesMax, countMax));
+        }
+        return source.pollEntries(fromIndex, bytesMax, countToRead(fromIndex, countMax))
+                .filter(read -> read.isEmpty() || holds(read.get(read.size() - 1)))
+                .map(read -> checked(fromIndex, read));
+    }
+
+    /** Whether an entry was not replaced while it was read; then none before it was either. */
+    private boolean holds(Entry entry) {
+        return termAt(entry.index()) == entry.term();
+    }
+
+    private int countToRead(long fromIndex, int countMax) {
         long limit = lastIndex + 1 - tail.size(); // those in the tail may be about to change
-        int count = (int) Math.min(countMax, limit - fromIndex);
-        List<Entry> read = source.entries(fromIndex, bytesMax, count);
+        return (int) Math.min(countMax, limit - fromIndex);
+    }
+
+    private List<Entry> checked(long fromIndex, List<Entry> read) {
         Invariants.check(
                 read.isEmpty() ? fromIndex <= deliveredIndex : read.get(0).index() == fromIndex,
                 "journal cannot read entry %d, last is %d",
@@ -211,7 +273,12 @@ public final class Log {
     }
 
     public boolean hasUndelivered() {
-        return !isInstalling && deliveredIndex < committedIndex;
+        return !isInstalling && deliveredIndex < deliverableIndex();
+    }
+
+    /** The state never holds an entry that this node's own journal lacks. */
+    private long deliverableIndex() {
+        return Math.min(committedIndex, storedIndex);
     }
 
     /** Returns the next committed entries, a bounded number, and marks them as delivered. */
@@ -219,7 +286,7 @@ public final class Log {
         if (!hasUndelivered()) {
             return List.of();
         }
-        int countMax = (int) Math.min(DELIVERY_COUNT_MAX, committedIndex - deliveredIndex);
+        int countMax = (int) Math.min(DELIVERY_COUNT_MAX, deliverableIndex() - deliveredIndex);
         List<Entry> batch = entries(deliveredIndex + 1, deliveryBytesMax, countMax);
         deliveredIndex += batch.size();
         return batch;
@@ -256,6 +323,7 @@ public final class Log {
         terms.add(new TermStart(newMark.index(), newMark.term()));
         tail.removeFrom(0);
         membership.restartAt(newMark);
+        storedIndex = newMark.index();
         durableIndex = newMark.index();
         committedIndex = newMark.index();
         deliveredIndex = newMark.index();

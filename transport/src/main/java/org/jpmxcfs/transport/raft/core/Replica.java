@@ -32,9 +32,9 @@ public final class Replica {
     private final LeaderContact contact;
     private final RollbackEvidence rollbackEvidence;
     private final RandomGenerator random;
+    private final boolean isStoredAtOnce;
 
     private boolean hasStepped;
-    private boolean hasSavedBallot; // in the last step
     private long steppedAtNanos;
     private long suspendedNanos; // in all such pauses, which the replica leaves out
 
@@ -72,10 +72,11 @@ public final class Replica {
         receipts = new Receipts(termState, log, leader);
         rollbackEvidence = new RollbackEvidence(recoveryDoubt, follower, leader);
         this.random = random;
+        isStoredAtOnce = source.isStoredAtOnce();
     }
 
     /**
-     * Processes one input. The effects must be carried out before the next one.
+     * Processes one input. Its effects must be begun before the next one, as {@link Step} says.
      *
      * @throws IllegalStateException if an invariant of the protocol is broken: the node must stop
      */
@@ -83,14 +84,11 @@ public final class Replica {
         long pauseNanos = hasStepped ? nowNanos - steppedAtNanos : 0;
         if (pauseNanos > PAUSE_NANOS_MAX) {
             suspendedNanos += pauseNanos - PAUSE_NANOS_MAX;
-            if (hasSavedBallot) {
-                termState.ballotSynced(pauseNanos);
-            }
         }
         hasStepped = true;
         steppedAtNanos = nowNanos;
         Step step = new Step(nowNanos - suspendedNanos);
-        contact.advance(nowNanos);
+        contact.advance(nowNanos, isStoring());
         if (submissions.count() > 0 && !holdsWithoutPauses(contactLease())) {
             submissions.abandon(step); // before the input can renew the lease
         }
@@ -107,15 +105,16 @@ public final class Replica {
         termState.forgetSilentLeader(step.nowNanos);
         if (termState.isElectionDue(step.nowNanos)) {
             termState.loseLeader(Role.FOLLOWER, step.nowNanos);
+            // A candidate whose own vote waits for the disk would only hold up the others.
             if (log.membership().mayCampaign(termState.self(), log.committedIndex())
-                    && termState.beginPreVote(step)) {
-                lead(step);
+                    && !isStoring()) {
+                termState.beginPreVote(step);
             }
         }
         termState.repeatRequests(step);
         reconfiguration.advance(step);
-        submissions.expire(nowNanos, step);
-        submissions.send(step);
+        advanceSubmissions(step);
+        endWrites(step);
         receipts.advance(nowNanos, step);
         if (leader.isActive()) {
             leader.commit(step);
@@ -125,12 +124,55 @@ public final class Replica {
             step.deliver(entry, submissions.takeDelivered(entry, step));
         }
         recoveryDoubt.delivered(log.deliveredIndex());
-        contact.applied(log.deliveredIndex());
         if (leader.isEstablished()) {
-            contact.leads(log.membership());
+            contact.leads(log.membership(), log.committedIndex());
         }
-        hasSavedBallot = step.ballot != null;
+        contact.applied(log.deliveredIndex());
         return step;
+    }
+
+    /** Requests stay unsent while the disk keeps this node from its quorum, and their outcomes. */
+    private void advanceSubmissions(Step step) {
+        boolean hasLease = contactLease().holdsAt(steppedAtNanos);
+        submissions.expire(steppedAtNanos, hasLease, step);
+        if (hasLease || !isStoring()) {
+            submissions.send(step);
+        }
+    }
+
+    /** Ends the writes of a step; the rest of the step adds none. */
+    private void endWrites(Step step) {
+        if (!step.hasWrites()) {
+            return;
+        }
+        log.writes().endStep(step.nowNanos);
+        if (isStoredAtOnce) {
+            stored(1, step);
+            if (log.writes().entryCount() > 0) { // it is elected, and has opened its term
+                endWrites(step);
+            }
+        }
+    }
+
+    private void stored(int stepCount, Step step) {
+        boolean hadBallot = log.writes().hasBallot();
+        long storedBefore = log.storedIndex();
+        log.stored(stepCount);
+        if (log.storedIndex() > storedBefore) {
+            follower.stored(step);
+        }
+        if (hadBallot && !log.writes().hasBallot() && termState.ballotSynced(step)) {
+            lead(step);
+        }
+    }
+
+    private boolean isStoring() {
+        return !log.writes().isEmpty();
+    }
+
+    /** How long the oldest unfinished write had waited for the disk at the last step; else 0. */
+    public long storingNanos() {
+        return log.writes().waitedNanos(steppedAtNanos - suspendedNanos);
     }
 
     /**
@@ -157,6 +199,8 @@ public final class Replica {
             submissions.take(submitted.submissions(), step);
         } else if (input instanceof Input.AwaitApplied await) {
             receipts.await(await, steppedAtNanos);
+        } else if (input instanceof Input.Stored stored) {
+            stored(stored.stepCount(), step);
         } else if (input instanceof Input.Persisted persisted) {
             log.persisted(persisted.ticket());
             follower.persisted(step);
@@ -252,7 +296,7 @@ public final class Replica {
 
     /**
      * Whether mutations were accepted at the time of the last step: with quorum, or if only this
-     * replica's own pauses have ended it. They then wait while it looks for a leader.
+     * replica's own pauses or its disk have ended it. They then wait while it looks for a leader.
      */
     public boolean acceptsChanges() {
         return holdsWithoutPauses(lease());
@@ -329,10 +373,8 @@ public final class Replica {
             }
         } else if (message instanceof Message.CampaignNow) {
             boolean isFromLeader = message.term() == termState.term() && from == termState.leader();
-            if (isFromLeader
-                    && log.membership().isVoter(termState.self())
-                    && termState.beginElection(true, step)) {
-                lead(step);
+            if (isFromLeader && log.membership().isVoter(termState.self())) {
+                termState.beginElection(true, step);
             }
         } else if (message instanceof Message.VoteReply reply) {
             if (termState.voteReceived(from, reply, step)) {

@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.raft.core;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.raft.wire.Message;
@@ -101,13 +102,19 @@ final class SnapshotSender {
             // An empty part requests the received size and the result of the installation.
             transfer.askedAt = transfer.sent;
             transfer.movedNanos = step.nowNanos;
-            sendChunk(id, transfer, 0, step);
+            sendChunk(id, transfer, new byte[0], step);
         }
         long window = (long) WINDOW_CHUNKS * settings.chunkBytesMax();
         while (transfer.sent < transfer.snapshot.totalBytes()
                 && transfer.sent - transfer.received < window) {
             long left = transfer.snapshot.totalBytes() - transfer.sent;
-            sendChunk(id, transfer, (int) Math.min(settings.chunkBytesMax(), left), step);
+            int count = (int) Math.min(settings.chunkBytesMax(), left);
+            Optional<byte[]> bytes =
+                    source.pollSnapshotBytes(transfer.snapshot.mark(), transfer.sent, count);
+            if (bytes.isEmpty()) {
+                return;
+            }
+            sendChunk(id, transfer, bytes.get(), step);
         }
     }
 
@@ -147,9 +154,8 @@ final class SnapshotSender {
         }
     }
 
-    private void sendChunk(int id, Transfer transfer, int count, Step step) {
+    private void sendChunk(int id, Transfer transfer, byte[] bytes, Step step) {
         Snapshot snapshot = transfer.snapshot;
-        byte[] bytes = source.snapshotBytes(snapshot.mark(), transfer.sent, count);
         step.send(
                 id,
                 new Message.SnapshotChunk(
@@ -159,6 +165,6 @@ final class SnapshotSender {
                         snapshot.digest(),
                         transfer.sent,
                         bytes));
-        transfer.sent += count;
+        transfer.sent += bytes.length;
     }
 }

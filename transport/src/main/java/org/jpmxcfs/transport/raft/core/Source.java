@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.raft.core;
 
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 
@@ -10,7 +11,15 @@ import org.jpmxcfs.log.model.SnapshotMetadata;
  */
 public interface Source {
     /**
-     * Whether an appended entry is at once as durable as this node promises; otherwise {@link
+     * Whether the thread that owns the replica waits for the writes of each step, in {@link
+     * Step#carryOut}; otherwise {@link Input.Stored} follows. Always the same.
+     */
+    default boolean isStoredAtOnce() {
+        return true;
+    }
+
+    /**
+     * Whether a stored entry is at once as durable as this node promises; otherwise {@link
      * Input.Persisted} follows. Always the same.
      */
     default boolean isDurableAtOnce() {
@@ -29,6 +38,14 @@ public interface Source {
      */
     List<Entry> entries(long fromIndex, int bytesMax, int countMax);
 
+    /**
+     * As {@link #entries}, for a peer, which can wait. The result is empty while another thread
+     * reads the entries; a step follows when they are there.
+     */
+    default Optional<List<Entry>> pollEntries(long fromIndex, int bytesMax, int countMax) {
+        return Optional.of(entries(fromIndex, bytesMax, countMax));
+    }
+
     /** About how large a snapshot would be now; 0 if it is small or unknown. */
     default long stateBytes() {
         return 0;
@@ -40,4 +57,9 @@ public interface Source {
      * @throws java.io.UncheckedIOException when it cannot be read; the node then stops
      */
     byte[] snapshotBytes(SnapshotMetadata mark, long offset, int count);
+
+    /** As {@link #snapshotBytes}, in the way of {@link #pollEntries}. */
+    default Optional<byte[]> pollSnapshotBytes(SnapshotMetadata mark, long offset, int count) {
+        return Optional.of(snapshotBytes(mark, offset, count));
+    }
 }

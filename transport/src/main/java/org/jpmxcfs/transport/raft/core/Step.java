@@ -9,8 +9,13 @@ import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 /**
- * One step of a replica: its time, and its effects, in the order in which {@link #carryOut} makes
- * them safe. The product and the simulator share it.
+ * One step of a replica: its time, and its effects. The product and the simulator share it.
+ *
+ * <p>The owner of the replica calls {@link #proceed} at once. If the step {@link #hasWrites}, it
+ * also queues them for the disk: {@link #write} there, then {@link Input.Stored} and {@link
+ * #written} on its own thread. The replica promises nothing that depends on a write before that
+ * input. An owner that {@linkplain Source#isStoredAtOnce waits for its disk} calls {@link
+ * #carryOut} instead.
  */
 public final class Step {
     final long nowNanos;
@@ -59,7 +64,7 @@ public final class Step {
          */
         void store(Message.SnapshotChunk chunk) throws E;
 
-        /** Stores the mark, then drops entries up to it from the journal. */
+        /** Stores the mark, then drops entries up to it from the journal; in the background. */
         void dropUpTo(SnapshotMetadata mark) throws E;
 
         /**
@@ -116,11 +121,14 @@ public final class Step {
 
     /** Carries the effects out. Nothing is sent or delivered before what it promises is stored. */
     public <E extends Exception> void carryOut(Storage<E> storage, World<E> world) throws E {
-        store(storage);
+        write(storage);
         world.stored();
-        if (ticket != 0) {
-            world.persist(ticket);
-        }
+        written(world);
+        proceed(storage, world);
+    }
+
+    /** Carries out the effects that do not wait for the disk. */
+    public <E extends Exception> void proceed(Storage<E> storage, World<E> world) throws E {
         // By index, since this is the hot path: no iterator for each list of each step.
         for (int i = 0; i < send.size(); i++) {
             world.send(send.get(i).to, send.get(i).message);
@@ -133,18 +141,23 @@ public final class Step {
         if (takesSnapshot) {
             world.takeSnapshot();
         }
-        if (installed != null) {
-            world.installSnapshot(installed);
-        }
         if (droppedUpTo != null) {
             storage.dropUpTo(droppedUpTo);
         }
-        if (recordsTrust) {
-            storage.recordTrust();
-        }
     }
 
-    private <E extends Exception> void store(Storage<E> storage) throws E {
+    public boolean hasWrites() {
+        return !persist.isEmpty()
+                || ballot != null
+                || restartAt != null
+                || truncateFrom != 0
+                || chunk != null
+                || recordsTrust
+                || recordsRollback;
+    }
+
+    /** Carries out the writes, after those of all earlier steps; on any thread. */
+    public <E extends Exception> void write(Storage<E> storage) throws E {
         if (recordsRollback) {
             storage.recordRollback();
         }
@@ -162,6 +175,19 @@ public final class Step {
         }
         if (chunk != null) {
             storage.store(chunk);
+        }
+        if (recordsTrust) {
+            storage.recordTrust();
+        }
+    }
+
+    /** Begins the work that needs the finished writes. */
+    public void written(World<?> world) {
+        if (ticket != 0) {
+            world.persist(ticket);
+        }
+        if (installed != null) {
+            world.installSnapshot(installed);
         }
     }
 

@@ -129,7 +129,13 @@ final class Submissions {
      *
      * @param nowNanos the callers' clock, which counts a suspension of this process
      */
-    void expire(long nowNanos, Step step) {
+    void expire(long nowNanos, boolean isQuorate, Step step) {
+        if (!isQuorate) {
+            refuseAll(
+                    request -> request.isUnsent && nowNanos - request.deadlineNanos >= 0,
+                    Refusal.NO_QUORUM,
+                    step);
+        }
         refuseAll(request -> nowNanos - request.deadlineNanos >= 0, Refusal.TIMED_OUT, step);
     }
 

@@ -31,8 +31,8 @@ final class Tail {
         return index >= firstIndex && index < firstIndex + size;
     }
 
-    /** Adds the entry that follows the newest one; any entry if there is none. */
-    void add(Entry entry) {
+    /** Adds the entry that follows the newest one, or any if there is none; returns its weight. */
+    int add(Entry entry) {
         if (size == 0) {
             firstIndex = entry.index();
         } else if (size == entries.length) {
@@ -43,6 +43,7 @@ final class Tail {
         weights[slot] = Weight.of(entry);
         bytes += weights[slot];
         size++;
+        return weights[slot];
     }
 
     private void grow() {

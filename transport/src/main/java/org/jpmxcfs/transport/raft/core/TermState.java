@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.model.Member;
@@ -43,6 +44,8 @@ public final class TermState {
     private final Map<Integer, Boolean> preVotes = new HashMap<>();
     private long openedNanos; // when this node became a candidate
     private long requestedNanos; // when it last asked for votes
+    private final Map<Integer, Message> unsentVotes = new TreeMap<>(); // by node id; see sendVote
+    private long ballotNanos; // when the newest ballot was given to the disk
     private final Set<Integer> deferredTo = new HashSet<>(); // since the last leader or term
 
     TermState(
@@ -151,12 +154,32 @@ public final class TermState {
         resetElectionTimer(factor, nowNanos);
     }
 
-    /** The last step has saved a ballot, which held this node up for so long. */
-    void ballotSynced(long syncNanos) {
+    /**
+     * The newest ballot is synced: sends what has waited for it. The time for the election begins
+     * only now.
+     *
+     * @return whether this node is elected, because there are no other voters
+     */
+    boolean ballotSynced(Step step) {
+        unsentVotes.forEach(step::send);
+        unsentVotes.clear();
         if (leader == 0) {
-            long allowanceNanos = timeouts.syncAllowanceNanos(syncNanos);
+            long allowanceNanos = timeouts.syncAllowanceNanos(step.nowNanos - ballotNanos);
+            awaitLeader(timeouts.electionFactor(), step.nowNanos);
             undisturbedUntilNanos += allowanceNanos;
             electionAtNanos += allowanceNanos;
+            openedNanos = step.nowNanos;
+            requestedNanos = step.nowNanos;
+        }
+        return isWon(votes);
+    }
+
+    /** Sends a vote, or a request that implies this node's own, once the ballot is synced. */
+    private void sendVote(int to, Message message, Step step) {
+        if (log.writes().hasBallot()) {
+            unsentVotes.putIfAbsent(to, message);
+        } else {
+            step.send(to, message);
         }
     }
 
@@ -189,6 +212,7 @@ public final class TermState {
         leader = 0;
         undisturbedUntilNanos = step.nowNanos;
         votes.clear();
+        unsentVotes.clear();
         deferredTo.clear();
     }
 
@@ -229,7 +253,6 @@ public final class TermState {
         voteFor(self, step);
         role = Role.CANDIDATE;
         votes.put(self, recoveryDoubt.isDoubtful());
-        openedNanos = step.nowNanos;
     }
 
     void lead(long nowNanos) {
@@ -242,6 +265,7 @@ public final class TermState {
         leader = newLeader;
         timeouts.leaderFound();
         votes.clear();
+        unsentVotes.clear();
         deferredTo.clear();
     }
 
@@ -254,12 +278,15 @@ public final class TermState {
     /** Ends this node's leadership or candidacy. */
     void withdraw(long nowNanos) {
         votes.clear();
+        unsentVotes.clear();
         loseLeader(Role.FOLLOWER, nowNanos);
     }
 
     private void saveBallot(Ballot newBallot, Step step) {
         ballot = newBallot;
         step.ballot = newBallot;
+        ballotNanos = step.nowNanos;
+        log.writes().addBallot();
     }
 
     // --- elections ------------------------------------------------------------------------------
@@ -267,30 +294,29 @@ public final class TermState {
     /**
      * Asks the other voters whether they would elect this node, without opening a term. If they
      * would, the election follows.
-     *
-     * @return whether this node is elected already, because there are no other voters
      */
-    boolean beginPreVote(Step step) {
+    void beginPreVote(Step step) {
         loseLeader(Role.PRE_CANDIDATE, step.nowNanos);
         preVotes.clear();
         preVotes.put(self, recoveryDoubt.isDoubtful());
         request(term() + 1, true, false, step);
-        return isWon(preVotes) && beginElection(false, step);
+        if (isWon(preVotes)) {
+            beginElection(false, step);
+        }
     }
 
     /**
-     * Starts an election, and returns whether this node is elected already.
+     * Starts an election; {@link #ballotSynced} follows.
      *
      * @param ordered whether the leader ordered it, so that there was no pre-vote (3.10)
      */
-    boolean beginElection(boolean ordered, Step step) {
+    void beginElection(boolean ordered, Step step) {
         openTerm(step);
         requestedNanos = step.nowNanos;
         request(term(), false, ordered, step);
-        return isWon(votes);
     }
 
-    /** Asks again for missing votes: the connections of a node close if it syncs for long. */
+    /** Asks again for missing votes: the request or the vote may be lost. */
     void repeatRequests(Step step) {
         if (!votes.isEmpty() && step.nowNanos - requestedNanos >= RaftSettings.RETRY_NANOS) {
             requestedNanos = step.nowNanos;
@@ -303,7 +329,7 @@ public final class TermState {
                 new Message.VoteRequest(term, log.lastIndex(), log.lastTerm(), preVote, ordered);
         for (Member member : log.membership().members()) {
             if (member.voter() && !(preVote ? preVotes : votes).containsKey(member.id())) {
-                step.send(member.id(), request);
+                sendVote(member.id(), request, step);
             }
         }
     }
@@ -311,7 +337,8 @@ public final class TermState {
     void voteRequested(int from, Message.VoteRequest request, Step step) {
         boolean isIgnored =
                 (hearsLeader(step.nowNanos) && !request.ordered())
-                        || (request.preVote() && isUndisturbed(step.nowNanos));
+                        || (request.preVote()
+                                && (isUndisturbed(step.nowNanos) || log.writes().hasBallot()));
         if (!isIgnored && !request.preVote()) {
             enterIfNewer(request.term(), step);
         }
@@ -328,10 +355,13 @@ public final class TermState {
             postponeElection(from, step.nowNanos);
         }
         long term = granted ? request.term() : term();
-        step.send(
-                from,
-                new Message.VoteReply(
-                        term, request.preVote(), granted, recoveryDoubt.isDoubtful()));
+        Message reply =
+                new Message.VoteReply(term, request.preVote(), granted, recoveryDoubt.isDoubtful());
+        if (granted) {
+            sendVote(from, reply, step);
+        } else {
+            step.send(from, reply);
+        }
     }
 
     /**
@@ -347,7 +377,10 @@ public final class TermState {
         }
         if (reply.preVote()) {
             preVotes.put(from, reply.doubtful());
-            return isWon(preVotes) && beginElection(false, step);
+            if (isWon(preVotes)) {
+                beginElection(false, step);
+            }
+            return false;
         }
         votes.put(from, reply.doubtful());
         return isWon(votes);

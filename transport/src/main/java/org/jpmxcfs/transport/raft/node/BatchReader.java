@@ -2,10 +2,10 @@ package org.jpmxcfs.transport.raft.node;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads batches of entries from the journal, and remembers damage that it meets. For the loop
- * thread, except {@link #damage}.
+ * Reads batches of entries from the journal, and remembers damage that it meets. Safe to use from
+ * any thread.
  */
 final class BatchReader {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);
@@ -30,7 +30,7 @@ final class BatchReader {
 
     // Where a batch has ended, by the index of the next entry. Without it, each batch would scan
     // its segment from the start. No reader stays open, since that would pin the segment.
-    private final Map<Long, RecordPosition> positions = new HashMap<>();
+    private final Map<Long, RecordPosition> positions = new ConcurrentHashMap<>();
 
     private volatile Optional<Damage> damage = Optional.empty();
 
@@ -74,7 +74,9 @@ final class BatchReader {
         if (positions.size() > Limits.MEMBERS_MAX) { // those of finished transfers accumulate
             positions.clear();
         }
-        positions.put(nextIndex, position);
+        if (position != null) {
+            positions.put(nextIndex, position);
+        }
     }
 
     /** Must be called when entries may be replaced. */

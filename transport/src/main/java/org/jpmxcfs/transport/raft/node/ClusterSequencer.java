@@ -32,7 +32,8 @@ import org.jpmxcfs.transport.raft.wire.Message;
  *   <li>An acknowledged mutation is in the journals of a majority, and this node has applied it.
  *       With {@code ALWAYS} these journals are synced up to it.
  *   <li>{@code NO_QUORUM}: this node has had no contact with a leader for 10 s, not counting the
- *       time in which it hung itself, and nothing was done. Until then a mutation waits.
+ *       time in which it hung or waited for its disk, and nothing was done. Until then a mutation
+ *       waits.
  *   <li>{@code TIMED_OUT}: the outcome is unknown; the mutation may still be applied.
  *   <li>{@code BUSY}: too many mutations wait, and nothing was done.
  *   <li>{@code NO_SPACE}, {@code IO_ERROR}: this node cannot store its journal, and takes no part.
@@ -52,6 +53,8 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     private static final long STOP_SECONDS_MAX = 5;
     private static final String STALLED =
             "the thread that replicates the cluster's changes is not making progress: the machine is short of processor time (see 'uptime'), or the disk of the data directory hangs (see 'dmesg')";
+    private static final String DISK_HANGS =
+            "the disk of the data directory has not finished a write, so this node is behind the cluster: see 'dmesg'";
     private static final String TIMED_OUT =
             "the last change on this node has timed out, although the node has quorum: look for a slow member in 'jpmxcfs cluster status', and switch off any clone of this machine";
 
@@ -76,7 +79,8 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * @param journal settled by {@link MarkFile#settle}
      * @param state has applied nothing that is not known to be committed
      * @param rollback opened with {@code journal}
-     * @param thread runs the loop, and also calls the methods of {@link LinkListener}
+     * @param thread runs the loop, and also calls the methods of {@link LinkListener}. Unless it is
+     *     a {@link BlockingLoop}, each write passes to another thread and back
      */
     public ClusterSequencer(
             ClusterConfig config,
@@ -107,14 +111,16 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         loop.start(links, listener);
     }
 
-    /** Ends the replica, so that what is stored can be changed until {@link #restart}. */
+    /**
+     * Ends the replica, so that what is stored can be changed until {@link #restart}. Waits for a
+     * write that is under way, unless the thread is interrupted.
+     */
     public void halt() {
-        await(
-                done -> {
-                    loop.stop();
-                    done.complete(null);
-                },
-                STOP_SECONDS_MAX);
+        halt(Long.MAX_VALUE);
+    }
+
+    private void halt(long secondsMax) {
+        await(done -> loop.stop().thenAccept(done::complete), secondsMax);
         loop.closeStorage();
     }
 
@@ -134,7 +140,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     public void close() {
         if (!closed) {
             closed = true;
-            halt();
+            halt(STOP_SECONDS_MAX);
             quorum.close();
         }
     }
@@ -316,7 +322,12 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     /** What this node knows of the cluster now. */
     public ClusterStatus status() {
         ClusterStatus last = loop.status();
-        return quorum.isStalled() ? last.withTrouble(STALLED, last.appliedIndex()) : last;
+        if (quorum.isStalled()) {
+            return last.withTrouble(STALLED, last.appliedIndex());
+        }
+        boolean isDiskHanging =
+                !quorum.isQuorate() && loop.storingNanos() >= RaftSettings.BEHIND_NANOS_MAX;
+        return isDiskHanging ? last.withTrouble(DISK_HANGS, last.appliedIndex()) : last;
     }
 
     /** How often this node has lost its quorum in the last 24 hours, since its start. */

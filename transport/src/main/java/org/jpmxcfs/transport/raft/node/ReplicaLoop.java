@@ -41,10 +41,10 @@ import org.slf4j.LoggerFactory;
  * Owns the replica of a node: passes inputs to it and carries out its effects, one input after the
  * other. For the loop thread, except where a method says otherwise.
  *
- * <p>If something cannot be stored, the replica ends at once, as if the process had died, because
- * it assumes that the data is stored. The node then takes no part, and only serves reads. If the
- * cause can disappear, as with a full disk, a new replica is created from the stored state, as at a
- * start.
+ * <p>A {@link StepWriter} carries out the writes, so the replica answers its peers while the disk
+ * is slow. If something cannot be stored, the replica ends at once, as if the process had died. The
+ * node then takes no part, and only serves reads. If the cause can disappear, as with a full disk,
+ * a new replica is created from the stored state, as at a start.
  */
 final class ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
@@ -77,6 +77,7 @@ final class ReplicaLoop {
     private volatile ReplicaStorage storage; // a restart replaces it
     private volatile Refusal refusal; // why there is no replica; null while there is one
     private volatile boolean acceptsChanges; // as of the last step
+    private volatile long storingNanos; // likewise
     private volatile ClusterStatus status;
     private volatile long appliedIndex; // newest entry that readers see
     private volatile long droppableIndex; // any thread sets it
@@ -86,6 +87,7 @@ final class ReplicaLoop {
     private ClusterListener listener;
     private Replica replica; // null while this node takes no part
     private Replica newestReplica; // also after a failure has ended it; null while stopped
+    private StepWriter writer; // of that one, or of the last before the stop; null before
     private RequestNumbers numbers;
     private List<Member> wanted = List.of();
     private List<Member> linked; // at the last call of links.connect(); null before
@@ -127,7 +129,8 @@ final class ReplicaLoop {
                 state,
                 marks,
                 rollback,
-                this::execute,
+                loop,
+                () -> step(TICK),
                 this::releaseEntries,
                 () -> droppableIndex);
     }
@@ -208,6 +211,11 @@ final class ReplicaLoop {
         return acceptsChanges;
     }
 
+    /** See {@link Replica#storingNanos}. */
+    long storingNanos() {
+        return storingNanos;
+    }
+
     /** The status that the loop has published last. */
     ClusterStatus status() {
         return status;
@@ -238,7 +246,11 @@ final class ReplicaLoop {
             return;
         }
         try {
-            replica.step(input, nanos()).carryOut(storage, effects);
+            Step step = replica.step(input, nanos());
+            if (step.hasWrites()) {
+                writer.add(step);
+            }
+            step.proceed(storage, effects);
         } catch (IOException e) {
             endReplica(e);
         } catch (RuntimeException | Error e) {
@@ -246,6 +258,19 @@ final class ReplicaLoop {
         }
         publishQuorum();
         scheduleFinishBatch();
+    }
+
+    private void written(List<Step> steps) {
+        steps.forEach(step -> step.written(effects));
+        step(new Input.Stored(steps.size()));
+    }
+
+    private void writeFailed(Throwable cause) {
+        if (cause instanceof IOException failure) {
+            endReplica(failure);
+        } else {
+            breakDown(cause);
+        }
     }
 
     void receive(Input.Received received) {
@@ -348,8 +373,10 @@ final class ReplicaLoop {
     /**
      * Ends this node's membership: no further effects follow, and all callers are answered. Worker
      * threads may still finish their work.
+     *
+     * @return completes when the last write has ended
      */
-    void stop() {
+    CompletableFuture<Void> stop() {
         stopped = true;
         alarm.clear();
         if (replica != null) {
@@ -360,6 +387,7 @@ final class ReplicaLoop {
         status = status.withTrouble("this node is stopping", appliedIndex);
         answerAll();
         completeTransfer();
+        return writer == null ? CompletableFuture.completedFuture(null) : writer.end();
     }
 
     // --- effects --------------------------------------------------------------------------------
@@ -516,13 +544,11 @@ final class ReplicaLoop {
             return restNanos;
         }
         saveCommitted();
-        if (replica != null) {
-            status = ClusterStatus.of(config.self(), replica, appliedIndex);
-            if (isChanged) {
-                countElection();
-                linkMembers();
-                notifyListener();
-            }
+        status = ClusterStatus.of(config.self(), replica, appliedIndex);
+        if (isChanged) {
+            countElection();
+            linkMembers();
+            notifyListener();
         }
         return Long.MAX_VALUE;
     }
@@ -539,17 +565,15 @@ final class ReplicaLoop {
 
     private void saveCommitted() {
         publishedAtNanos = nanos();
-        try {
-            storage.saveCommitted(replica);
-        } catch (IOException e) {
-            endReplica(e);
-        } catch (RuntimeException e) {
-            breakDown(e);
+        if (replica.log().committedIndex() > journal.committedIndex()) {
+            writer.saveCommitted(replica.log().committedIndex());
         }
+        storage.saveOutlineIfDue(replica);
     }
 
     private void publishQuorum() {
         acceptsChanges = replica != null && replica.acceptsChanges();
+        storingNanos = replica == null ? 0 : replica.storingNanos();
         if (replica == null) {
             quorum.follow(QuorumLease.NONE, QuorumLease.UNLIMITED, nanos());
         } else {
@@ -661,6 +685,12 @@ final class ReplicaLoop {
     private void adopt(Replica newReplica) {
         replica = newReplica;
         newestReplica = newReplica;
+        writer =
+                new StepWriter(
+                        storage,
+                        this::execute,
+                        steps -> runFor(newReplica, () -> written(steps)),
+                        cause -> runFor(newReplica, () -> writeFailed(cause)));
         refusal = null;
         want(wanted);
         step(new Input.DropAllowed(droppableIndex));
@@ -676,7 +706,7 @@ final class ReplicaLoop {
         if (stopped || storage != failed) { // a restart makes its own replica
             return;
         }
-        if (storage.isInstalling()) {
+        if (storage.isInstalling() || !writer.end().isDone()) {
             resumeLater();
             return;
         }

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -32,14 +34,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a replica has on this node's disk: journal, mark and snapshots. Methods are for the loop
- * thread. Syncs and other long work run on threads of their own and report to the loop thread.
+ * What a replica has on this node's disk: journal, mark and snapshots. A {@link StepWriter} calls
+ * the methods that write, and the loop thread the others. Syncs, reads for peers and other long
+ * work run on threads of their own and report to the loop thread.
  */
 final class ReplicaStorage implements Step.Storage<IOException>, Source {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);
 
     /** Entries after which an outline is saved: a start reads about as many. */
     static final int OUTLINE_INTERVAL = 32_768;
+
+    private static final long RELEASE_SECONDS_MAX = 5;
+
+    private record SnapshotPart(long markIndex, long offset) {}
 
     private final Journal journal;
     private final ReplicatedState state;
@@ -50,9 +57,15 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     private final boolean isDurableAtOnce;
     private final Executor loop;
     private final Supplier<Optional<SnapshotMetadata>> release;
+    private final Supplier<Optional<SnapshotMetadata>> releaseOnLoop = this::releaseOnLoop;
     private final LongSupplier droppableIndex;
     private final ExecutorService syncThread = thread("cluster-sync");
     private final ExecutorService worker = thread("cluster-worker");
+    private final ExecutorService readThread = thread("cluster-read");
+    private final ExecutorService writeThread = thread("cluster-write"); // for a plain executor
+    private final BlockingLoop blocking;
+    private final BackgroundReads<Long, List<Entry>> entryReads;
+    private final BackgroundReads<SnapshotPart, byte[]> snapshotReads;
     private long outlinedIndex; // of the newest outline that was saved
     private volatile Consumer<JournalException> newestSync; // null before the first
     private volatile boolean isInstalling;
@@ -61,9 +74,10 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     /**
      * Storage below the directory of {@code config}.
      *
-     * @param loop runs tasks on the loop thread, and ignores them once that has ended
+     * @param loop runs tasks on the loop thread; it may be a {@link BlockingLoop}
+     * @param tick makes the replica take a step
      * @param release makes the replica give up the entries that may be dropped, and returns its
-     *     mark
+     *     mark; for the loop thread
      * @param droppableIndex the last entry that the journal may delete
      */
     ReplicaStorage(
@@ -73,6 +87,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
             MarkFile marks,
             RollbackDetector rollback,
             Executor loop,
+            Runnable tick,
             Supplier<Optional<SnapshotMetadata>> release,
             LongSupplier droppableIndex) {
         this.journal = journal;
@@ -85,6 +100,31 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         this.loop = loop;
         this.release = release;
         this.droppableIndex = droppableIndex;
+        this.blocking = loop instanceof BlockingLoop own ? own : this::runOnWriteThread;
+        this.entryReads = new BackgroundReads<>(readThread, this::report, tick);
+        this.snapshotReads = new BackgroundReads<>(readThread, this::report, tick);
+    }
+
+    /** Runs a task on the loop thread, unless that has ended. */
+    private void report(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException ended) {
+            LOG.debug("this node is stopping", ended);
+        }
+    }
+
+    /** See {@link BlockingLoop#runBlocking}. */
+    void runBlocking(Runnable work, Runnable done) {
+        blocking.runBlocking(work, done);
+    }
+
+    private void runOnWriteThread(Runnable work, Runnable done) {
+        writeThread.execute(
+                () -> {
+                    work.run();
+                    report(done);
+                });
     }
 
     /** A thread that ignores tasks once it was stopped. */
@@ -153,7 +193,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     /** Fails if there is no space, before {@link #recover} does any work. */
     void checkSpace() throws IOException {
-        write(() -> journal.saveCommitted(journal.committedIndex()));
+        write(() -> journal.saveCommitted(journal.committedIndex()), release);
     }
 
     @FunctionalInterface
@@ -161,18 +201,29 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         void run() throws JournalException;
     }
 
+    private void write(JournalWrite write) throws JournalException {
+        write(write, releaseOnLoop);
+    }
+
+    private Optional<SnapshotMetadata> releaseOnLoop() {
+        return CompletableFuture.supplyAsync(release, this::report)
+                .completeOnTimeout(Optional.empty(), RELEASE_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
+    }
+
     /**
      * On a full disk, drops the entries that may be dropped, and writes again. The usual request to
-     * drop them would wait in the loop's queue until this write has ended the replica.
+     * drop them may be served only after this write has ended the replica.
      */
-    private void write(JournalWrite write) throws JournalException {
+    private void write(JournalWrite write, Supplier<Optional<SnapshotMetadata>> released)
+            throws JournalException {
         try {
             write.run();
         } catch (JournalException e) {
             if (e.reason() != JournalException.Reason.FULL) {
                 throw e;
             }
-            SnapshotMetadata mark = release.get().orElseThrow(() -> e);
+            SnapshotMetadata mark = released.get().orElseThrow(() -> e);
             try {
                 drop(mark);
             } catch (IOException notDropped) {
@@ -225,15 +276,16 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         snapshots.store(chunk);
     }
 
-    /**
-     * Records how far entries are committed, so that the next start can apply them at once, and
-     * from time to time also their outline, so that it need not read them.
-     */
-    void saveCommitted(Replica replica) throws IOException {
-        long index = replica.log().committedIndex();
+    /** Records how far entries are committed, so that the next start can apply them at once. */
+    void saveCommitted(long index) throws IOException {
         if (index > journal.committedIndex()) {
             write(() -> journal.saveCommitted(index));
         }
+    }
+
+    /** Records the outline of the entries from time to time, so that a start need not read them. */
+    void saveOutlineIfDue(Replica replica) {
+        long index = replica.log().committedIndex();
         if (index - outlinedIndex >= OUTLINE_INTERVAL) {
             outlinedIndex = index;
             LogOutline outline = replica.log().outline();
@@ -264,6 +316,11 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     }
 
     @Override
+    public boolean isStoredAtOnce() {
+        return false;
+    }
+
+    @Override
     public boolean isDurableAtOnce() {
         return isDurableAtOnce;
     }
@@ -271,6 +328,11 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     @Override
     public List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
         return batches.read(fromIndex, bytesMax, countMax);
+    }
+
+    @Override
+    public Optional<List<Entry>> pollEntries(long fromIndex, int bytesMax, int countMax) {
+        return entryReads.poll(fromIndex, () -> entries(fromIndex, bytesMax, countMax));
     }
 
     /** Which entry could not be read for a peer, in one line; normally empty. Any thread. */
@@ -288,6 +350,12 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         return snapshots.read(mark, offset, count);
     }
 
+    @Override
+    public Optional<byte[]> pollSnapshotBytes(SnapshotMetadata mark, long offset, int count) {
+        return snapshotReads.poll(
+                new SnapshotPart(mark.index(), offset), () -> snapshotBytes(mark, offset, count));
+    }
+
     // --- on other threads -----------------------------------------------------------------------
 
     /**
@@ -303,7 +371,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
                 () -> {
                     if (newestSync == done) {
                         JournalException failure = syncUpTo(index);
-                        loop.execute(() -> done.accept(failure));
+                        report(() -> done.accept(failure));
                     }
                 });
     }
@@ -326,7 +394,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         worker.execute(
                 () -> {
                     SnapshotFiles.Taken taken = capture();
-                    loop.execute(() -> done.accept(taken));
+                    report(() -> done.accept(taken));
                 });
     }
 
@@ -343,7 +411,8 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     }
 
     void offer(SnapshotFiles.Taken taken) {
-        snapshots.offer(taken);
+        SnapshotFiles.Taken before = snapshots.offer(taken);
+        readThread.execute(() -> SnapshotFiles.discard(before)); // freeing its blocks can wait
     }
 
     /**
@@ -361,7 +430,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
                     } finally {
                         isInstalling = false;
                     }
-                    loop.execute(() -> done.accept(isInstalled));
+                    report(() -> done.accept(isInstalled));
                 });
     }
 
@@ -426,6 +495,8 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     /** Waits for work under way, for a bounded time, and deletes the snapshots. Any thread. */
     void close() {
+        DaemonThreads.stop(writeThread);
+        DaemonThreads.stop(readThread);
         DaemonThreads.stop(worker);
         DaemonThreads.stop(syncThread);
         snapshots.clear();

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * that is enough after a power failure, which the journal itself has noticed. A member without
  * records is doubtful, unless it never had any, as one of an older version.
  *
- * <p>Owned by the loop thread between {@link #open} and {@link #stopped}.
+ * <p>Owned by the writes of the replica between {@link #open} and {@link #stopped}.
  */
 public final class RollbackDetector {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);

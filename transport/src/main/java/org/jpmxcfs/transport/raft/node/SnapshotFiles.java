@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Files of the snapshot that this node offers, and of the one that it receives. The loop thread
- * owns both; a worker may {@link #capture} beside it, and has the incoming one to itself from its
- * last part until it is installed or discarded.
+ * offers one, which any thread may read. The incoming one belongs to the replica's writes, and to a
+ * worker from its last part until it is installed or discarded.
  */
 final class SnapshotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);
@@ -31,7 +31,7 @@ final class SnapshotFiles {
 
     private final Path fresh;
     private final Path incoming;
-    private Taken offered; // null before the first
+    private volatile Taken offered; // null before the first
     private FileChannel incomingChannel; // null if there is none
     private Message.SnapshotChunk lastChunk; // of the incoming one
     private IOException failure; // why the incoming one is not whole; null while it is
@@ -55,9 +55,11 @@ final class SnapshotFiles {
         }
     }
 
-    void offer(Taken taken) {
-        discard(offered);
+    /** Returns the snapshot that was offered before, for {@link #discard}. */
+    Taken offer(Taken taken) {
+        Taken before = offered;
         offered = taken;
+        return before;
     }
 
     /** Frees the space of a snapshot; null for none. */
@@ -73,17 +75,18 @@ final class SnapshotFiles {
      * @throws UncheckedIOException when they cannot be read, or it is not at this mark
      */
     byte[] read(SnapshotMetadata mark, long offset, int count) {
+        Taken present = offered;
         try {
-            if (offered == null || offered.index() != mark.index()) {
+            if (present == null || present.index() != mark.index()) {
                 throw new IOException(
                         "this node has no snapshot of the tree as of entry " + mark.index());
             }
             ByteBuffer bytes = ByteBuffer.allocate(count);
             while (bytes.hasRemaining()) {
-                if (offered.content().read(bytes, offset + bytes.position()) < 0) {
+                if (present.content().read(bytes, offset + bytes.position()) < 0) {
                     throw new IOException(
                             "another node requested data beyond the end of the snapshot, which has "
-                                    + offered.totalBytes()
+                                    + present.totalBytes()
                                     + " bytes");
                 }
             }
@@ -158,7 +161,7 @@ final class SnapshotFiles {
     /** Forgets both, and what an earlier process may have left. */
     void clear() {
         discardIncoming();
-        offer(null);
+        discard(offer(null));
         delete(fresh);
         delete(fresh.resolveSibling("offered.snapshot")); // of earlier versions
     }

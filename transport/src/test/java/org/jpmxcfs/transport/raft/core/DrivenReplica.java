@@ -2,10 +2,13 @@ package org.jpmxcfs.transport.raft.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -48,11 +51,14 @@ final class DrivenReplica
     long stateBytes;
     boolean isDurableAtOnce;
     boolean failsToStore;
+    boolean isReading; // entries for peers are not there yet
 
     // Of the last call that a test has made.
     final List<String> effects = new ArrayList<>();
     private final List<Step.Outgoing> sent = new ArrayList<>();
 
+    private final boolean isStoredAtOnce;
+    private final Deque<Step> unwritten = new ArrayDeque<>();
     private long ticket; // that waits for its sync; 0 for none
 
     /** With entries of these terms, of which none is known to be committed. */
@@ -61,6 +67,23 @@ final class DrivenReplica
     }
 
     DrivenReplica(RaftSettings settings, Doubt doubt, List<Member> members, long... terms) {
+        this(true, settings, doubt, members, terms);
+    }
+
+    /** As in the daemon, its writes wait for {@link #finishWrites}, and need no further sync. */
+    static DrivenReplica withQueuedWrites(RaftSettings settings, List<Member> members) {
+        DrivenReplica node = new DrivenReplica(false, settings, Doubt.NONE, members, 1);
+        node.isDurableAtOnce = true;
+        return node;
+    }
+
+    private DrivenReplica(
+            boolean isStoredAtOnce,
+            RaftSettings settings,
+            Doubt doubt,
+            List<Member> members,
+            long... terms) {
+        this.isStoredAtOnce = isStoredAtOnce;
         ballot = new Ballot(terms.length == 0 ? 0 : terms[terms.length - 1], 0);
         ReplicaRecovery recovery =
                 new ReplicaRecovery(ballot, new SnapshotMetadata(0, 0, members), 0, 0, doubt);
@@ -130,6 +153,30 @@ final class DrivenReplica
         }
     }
 
+    /** The disk finishes the writes of the oldest step. */
+    void finishWrite() {
+        effects.clear();
+        sent.clear();
+        writeOldest();
+    }
+
+    /** The disk finishes all writes, including those that this causes. */
+    DrivenReplica finishWrites() {
+        effects.clear();
+        sent.clear();
+        while (!unwritten.isEmpty()) {
+            writeOldest();
+        }
+        return this;
+    }
+
+    private void writeOldest() {
+        Step oldest = unwritten.remove();
+        oldest.write(this);
+        oldest.written(this);
+        step(new Input.Stored(1));
+    }
+
     void receive(int from, Message message) {
         take(new Input.Received(from, message));
     }
@@ -169,6 +216,9 @@ final class DrivenReplica
         for (boolean isPreVote : List.of(true, false)) {
             for (Member other : replica.members().subList(1, replica.members().size())) {
                 receive(other.id(), new Message.VoteReply(next, isPreVote, true, false));
+            }
+            if (!isStoredAtOnce) {
+                finishWrites();
             }
         }
         assertEquals(Role.LEADER, role());
@@ -210,7 +260,15 @@ final class DrivenReplica
     }
 
     private void step(Input input) {
-        replica.step(input, now).carryOut(this, this);
+        Step step = replica.step(input, now);
+        if (isStoredAtOnce) {
+            step.carryOut(this, this);
+            return;
+        }
+        if (step.hasWrites()) {
+            unwritten.add(step);
+        }
+        step.proceed(this, this);
     }
 
     // --- what it has done -----------------------------------------------------------------------
@@ -260,6 +318,16 @@ final class DrivenReplica
             return List.of();
         }
         return journal.tailMap(fromIndex).values().stream().limit(countMax).toList();
+    }
+
+    @Override
+    public Optional<List<Entry>> pollEntries(long fromIndex, int bytesMax, int countMax) {
+        return isReading ? Optional.empty() : Optional.of(entries(fromIndex, bytesMax, countMax));
+    }
+
+    @Override
+    public boolean isStoredAtOnce() {
+        return isStoredAtOnce;
     }
 
     @Override

@@ -189,7 +189,7 @@ class FollowerTest {
         assertEquals(List.of("chunk", "send"), node.effects);
 
         assertFalse(send(chunk(MARK, 1, 20)).installed());
-        assertEquals(List.of("chunk", "send", "install"), node.effects);
+        assertEquals(List.of("chunk", "install", "send"), node.effects);
     }
 
     @ParameterizedTest

@@ -125,6 +125,8 @@ class LogTest {
             log.append(entry(index, 2), new Step(0));
             onDisk.add(entry(index, 1));
         }
+        log.writes().endStep(0);
+        log.stored(1);
         assertEquals(2, log.entries(1, 2 * bytes, ALL).size());
         assertEquals(1, log.entries(1, 1, ALL).size());
 
@@ -144,6 +146,8 @@ class LogTest {
             log.append(entry(index, 2), new Step(0));
             onDisk.add(entry(index, 1));
         }
+        log.writes().endStep(0);
+        log.stored(1);
 
         // when one more is delivered than may stay
         log.commit(Log.DELIVERED_TAIL_COUNT_MAX + 1);

@@ -47,18 +47,6 @@ class TimeoutsTest {
     }
 
     @Test
-    void shouldLeaveAnElectionTwiceTheTimeOfItsOwnSync() {
-        standForElection();
-        node.now += SECOND;
-
-        node.pass(2 * SECOND);
-        node.receive(3, new Message.VoteRequest(3, 1, 1, true, false));
-
-        assertEquals(Role.CANDIDATE, node.role());
-        assertFalse(node.sentOne(3, Message.VoteReply.class).granted());
-    }
-
-    @Test
     void shouldWaitTwiceAsLongAfterEachTermWithoutALeader() {
         for (int factor : List.of(1, 2, 4, 8, 16, 16)) {
             standForElection();

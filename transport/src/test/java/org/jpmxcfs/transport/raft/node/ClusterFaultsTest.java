@@ -258,7 +258,6 @@ class ClusterFaultsTest {
             ClusterSequencer sequencer = hanging.sequencer();
             List<Boolean> quorums = new CopyOnWriteArrayList<>();
             sequencer.onQuorumChange(() -> quorums.add(sequencer.isQuorate()));
-            cluster.network().stopWaitingFor(hanging.id());
 
             // when
             CompletableFuture<Void> answering = hanging.journal().hang();
@@ -269,9 +268,7 @@ class ClusterFaultsTest {
                 await("cached modes are told", () -> quorums.contains(false));
                 assertTrue(sequencer.acceptsChanges());
                 callers.add(threads.submit(() -> hanging.submit("without")));
-                await(
-                        "it says why",
-                        () -> sequencer.trouble().orElse("").matches(".*processor time.*disk.*"));
+                await("it says why", () -> sequencer.trouble().orElse("").startsWith("the disk"));
                 assertFalse(hanging.status().quorate());
             } finally {
                 answering.complete(null);

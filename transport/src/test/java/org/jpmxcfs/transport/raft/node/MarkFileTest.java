@@ -120,6 +120,7 @@ class MarkFileTest {
                         marks,
                         TestNode.rollbackDetector(directory, journal),
                         Runnable::run,
+                        () -> {},
                         Optional::empty,
                         () -> 0)
                 .recover();

@@ -29,6 +29,7 @@ class ReplicaStorageTest {
                         null,
                         rollback,
                         Runnable::run,
+                        () -> {},
                         Optional::empty,
                         () -> 0);
         storage.append(new Entry(1, 1, 1, 1, 0, TestCluster.create("a")));

@@ -153,6 +153,7 @@ final class TestNode {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
+        sequencer.halt(); // ends the threads that write
         loop = null;
     }
 

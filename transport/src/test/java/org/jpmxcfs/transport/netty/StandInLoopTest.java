@@ -1,0 +1,100 @@
+package org.jpmxcfs.transport.netty;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.transport.raft.node.BlockingLoop;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class StandInLoopTest {
+    private final LoopThread thread = new LoopThread("loop");
+    private final EventLoop loop = thread.eventLoop();
+
+    @AfterEach
+    void stop() {
+        thread.close();
+    }
+
+    @Test
+    void shouldServeSocketsAndTimersWhileWorkStalls() throws Exception {
+        // given
+        Channel server =
+                new ServerBootstrap()
+                        .group(loop)
+                        .channel(NioServerSocketChannel.class)
+                        .childHandler(new Echo())
+                        .bind(InetAddress.getLoopbackAddress(), 0)
+                        .sync()
+                        .channel();
+        int port = ((InetSocketAddress) server.localAddress()).getPort();
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            for (int stall = 0; stall < 3; stall++) {
+                // when
+                CompletableFuture<Void> disk = new CompletableFuture<>();
+                CompletableFuture<Boolean> done = block(disk);
+
+                // then
+                client.getOutputStream().write(stall);
+                assertEquals(stall, client.getInputStream().read());
+                assertTrue(loop.schedule(() -> loop.inEventLoop(), 1, TimeUnit.MILLISECONDS).get());
+                assertFalse(done.isDone());
+                disk.complete(null);
+                assertTrue(done.get(), "the work's end is a task of the loop");
+            }
+        }
+    }
+
+    @Test
+    void shouldDoTheWorkOnItsOwnThreadWhichIsNotTheLoopMeanwhile() throws Exception {
+        Thread own = loop.submit(Thread::currentThread).get();
+        CompletableFuture<Thread> worker = new CompletableFuture<>();
+        CompletableFuture<Boolean> isLoop = new CompletableFuture<>();
+
+        Runnable work =
+                () -> {
+                    worker.complete(Thread.currentThread());
+                    isLoop.complete(loop.inEventLoop());
+                };
+        loop.execute(() -> ((BlockingLoop) loop).runBlocking(work, () -> {}));
+
+        assertEquals(own, worker.get());
+        assertFalse(isLoop.get());
+    }
+
+    /** Returns once the work waits. The result says whether its end ran in the loop. */
+    private CompletableFuture<Boolean> block(CompletableFuture<Void> disk) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Runnable work =
+                () -> {
+                    begun.complete(null);
+                    disk.join();
+                };
+        loop.execute(
+                () ->
+                        ((BlockingLoop) loop)
+                                .runBlocking(work, () -> done.complete(loop.inEventLoop())));
+        begun.join();
+        return done;
+    }
+
+    private static final class Echo extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            var unused = context.writeAndFlush(bytes);
+        }
+    }
+}
