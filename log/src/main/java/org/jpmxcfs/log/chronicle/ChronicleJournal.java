@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
@@ -24,6 +27,7 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.util.DiskProbe;
 import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.log.util.Polling;
 
@@ -41,6 +45,11 @@ public final class ChronicleJournal implements Journal {
     /** Making space may take two steps: the newest segment ends, and then it is deleted. */
     private static final int FULL_DISK_RETRIES = 2;
 
+    /** At this speed, an append can afford the syncs of a new segment. */
+    private static final Duration QUICK_SYNC_MAX = Duration.ofMillis(250);
+
+    private static final Duration PROBE_VALID = Duration.ofSeconds(5);
+
     private final JournalConfig config;
     private final InstantSource clock;
     private final UUID id;
@@ -49,6 +58,9 @@ public final class ChronicleJournal implements Journal {
     private final ByteBuffer frame; // where a record is encoded before it is appended
     private final GroupSync sync;
     private final SegmentStore segments;
+    private volatile BooleanSupplier isDiskQuick = () -> true;
+    private OptionalLong postponedMillis = OptionalLong.empty(); // since when a segment is due
+    private volatile long appendingSinceNanos; // 0 while no record is being appended
     private final long foundBytes; // size of the newest segment when the journal was opened
     private Path unclosed; // that segment while it lacks its closing mark; otherwise null
     private volatile SegmentStart.Boot boot;
@@ -291,6 +303,21 @@ public final class ChronicleJournal implements Journal {
 
     /** Appends the record that {@code encoder} puts into the frame; it returns the length. */
     private void appendRecord(IntSupplier encoder) throws JournalException {
+        appendingSinceNanos = System.nanoTime();
+        try {
+            appendOrMakeSpace(encoder);
+        } finally {
+            appendingSinceNanos = 0;
+        }
+    }
+
+    /** For how long the present append has waited, as for a disk that hangs; 0 if none runs. */
+    public long runningAppendMillis() {
+        long sinceNanos = appendingSinceNanos;
+        return sinceNanos == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
+    }
+
+    private void appendOrMakeSpace(IntSupplier encoder) throws JournalException {
         writer.requireNoFailure();
         awaitFiles();
         if (checkedBytes != writer.allocatedBytes()) {
@@ -364,14 +391,41 @@ public final class ChronicleJournal implements Journal {
         segmentListener = listener;
     }
 
+    /**
+     * Lets a segment exceed its age and size while the disk syncs slowly, as during a backup. The
+     * append that begins the next one would wait for several such syncs.
+     */
+    public void postponeSegmentsOnSlowDisk() {
+        Path file = config.directory().resolve(JournalDirectory.QUEUE).resolve("probe");
+        DiskProbe probe =
+                new DiskProbe(() -> DiskProbe.syncNewFile(file), QUICK_SYNC_MAX, PROBE_VALID);
+        postponeSegmentsUnless(probe::isQuick);
+    }
+
+    void postponeSegmentsUnless(BooleanSupplier isQuick) {
+        isDiskQuick = isQuick;
+    }
+
     private boolean isSegmentDue() {
         if (isSegmentEnded) {
             return true;
         }
-        long age = clock.millis() - segments.segments().newest().start().timeMillis();
-        return writer.position() >= config.segmentBytes()
-                || age >= config.segmentMillis()
-                || age <= -CLOCK_ERROR_MILLIS_MAX;
+        long now = clock.millis();
+        long age = now - segments.segments().newest().start().timeMillis();
+        boolean hasReachedLimit =
+                writer.position() >= config.segmentBytes()
+                        || age >= config.segmentMillis()
+                        || age <= -CLOCK_ERROR_MILLIS_MAX;
+        return hasReachedLimit && (isOverdue(now) || isDiskQuick.getAsBoolean());
+    }
+
+    /** A segment waits for a slow disk, but may not take twice its size, or half its time more. */
+    private boolean isOverdue(long nowMillis) {
+        if (postponedMillis.isEmpty()) {
+            postponedMillis = OptionalLong.of(nowMillis);
+        }
+        return writer.position() / 2 >= config.segmentBytes()
+                || Math.abs(nowMillis - postponedMillis.getAsLong()) >= config.segmentMillis() / 2;
     }
 
     private void continueInNewSegment() throws JournalException {
@@ -386,6 +440,7 @@ public final class ChronicleJournal implements Journal {
         Segment segment = nextSegment(firstIndex, isRestart);
         int length = codec.encodeStart(segment.start(), frame);
         SegmentFile file = writer.create(segment.file(), length);
+        postponedMillis = OptionalLong.empty();
         isSegmentEnded = false; // not before: on a full disk the present segment goes on
         sync.exclusively(
                 () -> {

@@ -48,6 +48,9 @@ final class SegmentWriter {
     /** From here on one call is faster than storing into pages: each costs a fault. */
     private static final int LARGE_BYTES = 32 << 10;
 
+    /** Chronicle's length before a record, its padding, and the empty length after it. */
+    private static final int FRAMING_BYTES = 16;
+
     private final Path directory;
     private final Path queueDirectory;
     private final DiskReserve reserve;
@@ -55,6 +58,7 @@ final class SegmentWriter {
     private final boolean isPlain;
     private SingleChronicleQueue queue; // null for plain files, and until a segment is created
     private ExcerptAppender appender;
+    private long metadataAddress; // in Chronicle's mapping
     private final Bytes<ByteBuffer> frameBytes;
     final ByteBuffer frame; // the same, where the next record is encoded from 0 on
     private final MappedPages pages = new MappedPages();
@@ -195,8 +199,10 @@ final class SegmentWriter {
     private void appendMapped(int length) throws JournalException {
         try {
             if (length >= LARGE_BYTES) {
+                pages.makeWritable(position, positionAddress, FRAMING_BYTES);
                 write(length);
             } else {
+                pages.makeWritable(position, positionAddress, length + FRAMING_BYTES);
                 store(length);
             }
         } catch (Exception | InternalError e) {
@@ -280,6 +286,7 @@ final class SegmentWriter {
             queue = Chronicle.create(queueDirectory, clock::get);
             appender = queue.createAppender();
             appender.singleThreadedCheckDisabled(true);
+            metadataAddress = Chronicle.metadataAddress(queue);
         }
     }
 
@@ -295,6 +302,7 @@ final class SegmentWriter {
             clock.set(JournalDirectory.timeOf(cycle));
             pages.segmentBegun();
             store(length);
+            pages.setHeaders(positionAddress - position, metadataAddress);
         } else if (file != null) {
             try {
                 file.appendEnd();

@@ -121,7 +121,7 @@ public record NodeStatus(
      * @param expectedHistorySeconds how far it will at the present rate; null while unknown
      * @param writtenBytes put on the disk since the start
      * @param writtenADayBytes what that is in a day; null within an hour of the start
-     * @param lastError why nothing is accepted any more; empty while all is well
+     * @param lastError why nothing is accepted, or that the disk hangs; empty while all is well
      * @param auditTrouble why the audit trail does not continue; empty while it does
      * @param retentionTrouble which process keeps old entries from being deleted; empty while none
      *     does

@@ -59,6 +59,9 @@ import org.slf4j.LoggerFactory;
 final class NodeStorage extends NodePart {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
+    /** A backup on the same disk holds an append up for less. */
+    private static final long APPEND_SECONDS_MAX = 8;
+
     private final NodeConfig config;
     private final DataDirLock lock;
     private final Consumer<String> notices;
@@ -161,6 +164,7 @@ final class NodeStorage extends NodePart {
                         member.map(StoredMember::marks));
         started(stored.afterwards());
         journal = started(stored.journal());
+        journal.postponeSegmentsOnSlowDisk();
         materializer = started(stored.materializer());
         loss = LossNote.in(config.data());
         openGap = recovery.examination().report().warning();
@@ -335,6 +339,15 @@ final class NodeStorage extends NodePart {
                 tree.listeners().firstFailure().orElse(""));
     }
 
+    private Optional<String> hangingAppend() {
+        long seconds = journal.runningAppendMillis() / 1000;
+        return seconds < APPEND_SECONDS_MAX
+                ? Optional.empty()
+                : Optional.of(
+                        "a change has waited %d s for the disk of the data directory; see 'dmesg'"
+                                .formatted(seconds));
+    }
+
     NodeStatus.Journal journalStatus(long runMillis, String viewTrouble) {
         SyncStatus sync = journal.syncStatus();
         JournalStat stat = journal.stat();
@@ -356,7 +369,7 @@ final class NodeStorage extends NodePart {
                 reach.expected().map(Duration::toSeconds).orElse(null),
                 sync.writtenBytes(),
                 NodeStatus.aDay(sync.writtenBytes(), runMillis),
-                sync.failure().orElse(""),
+                sync.failure().or(this::hangingAppend).orElse(""),
                 audit.trouble(),
                 retention.trouble(),
                 Stream.of(

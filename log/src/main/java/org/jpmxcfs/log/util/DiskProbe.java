@@ -1,0 +1,80 @@
+package org.jpmxcfs.log.util;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.log.DurableFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a disk syncs quickly at present, without waiting for a slow one. Work that
+ * syncs, and that can be postponed, asks first. For one thread at a time.
+ */
+public final class DiskProbe {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
+
+    private final Runnable sync;
+    private final long quickNanosMax;
+    private final long validNanos;
+    private CountDownLatch ended = new CountDownLatch(0); // the newest sync
+    private long validUntilNanos = System.nanoTime();
+    private boolean isQuick;
+
+    /**
+     * A probe that has not run yet.
+     *
+     * @param sync runs on a thread of its own
+     * @param valid how long a result is reused
+     */
+    public DiskProbe(Runnable sync, Duration quickMax, Duration valid) {
+        this.sync = sync;
+        this.quickNanosMax = quickMax.toNanos();
+        this.validNanos = valid.toNanos();
+    }
+
+    /** Creates, syncs and deletes a file. A failure is left to the work that has asked. */
+    public static void syncNewFile(Path file) {
+        try {
+            try {
+                DurableFiles.create(file, new byte[1], FileTree.OWNER_FILE);
+            } finally {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot probe the disk with {}", file, e);
+        }
+    }
+
+    /** Whether the newest sync was quick. Waits for a new one only as long as a quick one takes. */
+    public boolean isQuick() {
+        if (ended.getCount() == 0 && System.nanoTime() - validUntilNanos >= 0) {
+            isQuick = probe();
+            validUntilNanos = System.nanoTime() + validNanos;
+        }
+        return isQuick;
+    }
+
+    private boolean probe() {
+        CountDownLatch latch = new CountDownLatch(1);
+        ended = latch;
+        Runnable task =
+                () -> {
+                    try {
+                        sync.run();
+                    } finally {
+                        latch.countDown();
+                    }
+                };
+        DaemonThreads.create("disk-probe", task).start();
+        try {
+            return latch.await(quickNanosMax, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
