@@ -45,6 +45,9 @@ public final class ChronicleJournal implements Journal {
     /** Making space may take two steps: the newest segment ends, and then it is deleted. */
     private static final int FULL_DISK_RETRIES = 2;
 
+    /** Well below the silence that causes an election. */
+    private static final Duration STALL = Duration.ofMillis(100);
+
     /** At this speed, an append can afford the syncs of a new segment. */
     private static final Duration QUICK_SYNC_MAX = Duration.ofMillis(250);
 
@@ -392,14 +395,20 @@ public final class ChronicleJournal implements Journal {
     }
 
     /**
-     * Lets a segment exceed its age and size while the disk syncs slowly, as during a backup. The
-     * append that begins the next one would wait for several such syncs.
+     * Keeps a slow disk, as during a backup, from holding up more than it must. After an append has
+     * stalled, the rest of its segment is written by system calls, which stop no other thread. And
+     * a segment may exceed its age and size, since the next one would cost several slow syncs.
      */
-    public void postponeSegmentsOnSlowDisk() {
+    public void adaptToSlowDisk() {
+        avoidStoresAfter(STALL);
         Path file = config.directory().resolve(JournalDirectory.QUEUE).resolve("probe");
         DiskProbe probe =
                 new DiskProbe(() -> DiskProbe.syncNewFile(file), QUICK_SYNC_MAX, PROBE_VALID);
         postponeSegmentsUnless(probe::isQuick);
+    }
+
+    void avoidStoresAfter(Duration stall) {
+        writer.avoidStoresAfter(stall);
     }
 
     void postponeSegmentsUnless(BooleanSupplier isQuick) {

@@ -185,6 +185,37 @@ final class SegmentFile {
         }
     }
 
+    /** Whether nothing follows the record that ends here, in allocated space. */
+    boolean isUnusedAfter(long end) throws IOException {
+        ByteBuffer word = ByteBuffer.allocate(Integer.BYTES);
+        return channel.read(word, wholeWords(end)) == Integer.BYTES && word.getInt(0) == 0;
+    }
+
+    /**
+     * Writes a record into that space, and returns its end. As in Chronicle's appender, the length
+     * is written last and completes the record.
+     */
+    long writeRecord(ByteBuffer record, int length, long previousEnd) throws IOException {
+        long start = wholeWords(previousEnd);
+        write(record.duplicate().clear().limit(length), start + Integer.BYTES);
+        writeWord(length, start);
+        return start + Integer.BYTES + length;
+    }
+
+    /** Writes the closing mark after the last of those records. */
+    void writeEnd(long end) throws IOException {
+        writeWord(SegmentScan.CLOSE, wholeWords(end));
+    }
+
+    private static long wholeWords(long bytes) {
+        return (bytes + Integer.BYTES - 1) & -Integer.BYTES;
+    }
+
+    private void writeWord(int word, long offset) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        write(bytes.putInt(0, word), offset);
+    }
+
     /**
      * Appends a record to a plain file, and returns its end. After a failure there is no record.
      */

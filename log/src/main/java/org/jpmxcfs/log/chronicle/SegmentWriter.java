@@ -1,5 +1,6 @@
 package org.jpmxcfs.log.chronicle;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * record counts. Chronicle's appender gets space that is allocated in advance; with copy-on-write
  * there is no such space, and records are {@linkplain org.jpmxcfs.log.chronicle.plain written by
  * system calls}.
+ *
+ * <p>A store into a mapped page can wait for a busy disk, and then stops all threads at the next
+ * safepoint. So after the first stall, the rest of that segment is written by system calls, too.
  *
  * <p>One thread at a time appends and begins segments. Another one may {@link #sync} and {@link
  * #preparePages} meanwhile, but not while a segment begins.
@@ -63,6 +67,8 @@ final class SegmentWriter {
     final ByteBuffer frame; // the same, where the next record is encoded from 0 on
     private final MappedPages pages = new MappedPages();
     final LongAdder writtenBytes = new LongAdder();
+    private volatile long stallNanos = Long.MAX_VALUE; // an append that takes so long has stalled
+    private volatile boolean hasStalled; // in the newest segment
     private long allocatedBytes; // for all segments since the journal was opened
     private volatile SegmentFile file; // null while no segment is open
     private volatile String failure; // null while there is none
@@ -96,6 +102,11 @@ final class SegmentWriter {
     long unsyncedBytes() {
         SegmentFile present = file;
         return present == null ? 0 : position - present.syncedTo();
+    }
+
+    /** Writes the rest of a segment by system calls once an append has taken this long. */
+    void avoidStoresAfter(Duration stall) {
+        stallNanos = stall.toNanos();
     }
 
     // --- failures -------------------------------------------------------------------------------
@@ -198,15 +209,32 @@ final class SegmentWriter {
 
     private void appendMapped(int length) throws JournalException {
         try {
+            long startNanos = System.nanoTime();
+            if (!hasStalled) {
+                int storedBytes = length >= LARGE_BYTES ? 0 : length;
+                pages.makeWritable(position, positionAddress, storedBytes + FRAMING_BYTES);
+                checkStall(startNanos);
+            }
+            if (hasStalled) {
+                position = file.writeRecord(frame, length, position);
+                return;
+            }
             if (length >= LARGE_BYTES) {
-                pages.makeWritable(position, positionAddress, FRAMING_BYTES);
                 write(length);
             } else {
-                pages.makeWritable(position, positionAddress, length + FRAMING_BYTES);
                 store(length);
             }
+            checkStall(startNanos);
         } catch (Exception | InternalError e) {
             throw fail("appending", e); // the queue is in an unknown state
+        }
+    }
+
+    private void checkStall(long startNanos) throws IOException {
+        // Now and then Chronicle puts a part of its index after the last record.
+        if (System.nanoTime() - startNanos >= stallNanos && file.isUnusedAfter(position)) {
+            hasStalled = true;
+            LOG.debug("{}: an append has stalled; writing by system calls", directory);
         }
     }
 
@@ -255,7 +283,7 @@ final class SegmentWriter {
     }
 
     void preparePages() {
-        if (!isPlain && file != null) {
+        if (!isPlain && !hasStalled && file != null) {
             pages.prepare(position, positionAddress, file.allocatedTo());
         }
     }
@@ -296,6 +324,10 @@ final class SegmentWriter {
      */
     void begin(SegmentFile next, int cycle, int length) throws IOException {
         long end = position;
+        if (hasStalled) {
+            file.writeEnd(end);
+            hasStalled = false;
+        }
         if (!isPlain) {
             // Chronicle begins a file when its clock reaches the next cycle, and closes the
             // previous.

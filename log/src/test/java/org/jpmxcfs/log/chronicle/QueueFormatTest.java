@@ -1,5 +1,12 @@
 package org.jpmxcfs.log.chronicle;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Tag;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.Doubt;
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -49,6 +56,48 @@ class QueueFormatTest {
         ChronicleJournal.open(config, new ManualClock()).close();
 
         assertChronicleReadsAll();
+    }
+
+    /** Chronicle adds to its index at every 16th record, and extends that at every 32,768th. */
+    @ParameterizedTest(name = "the stall comes after {0} entries, and {1} follow")
+    @CsvSource({"0, 40", "15, 1", "100, 33000", "32767, 20", "32768, 20"})
+    @Tag("slow")
+    void shouldReadASegmentThatSystemCallsHaveContinued(int before, int after) throws IOException {
+        config = JournalConfig.of(temp.resolve("stalled"), "boot-1");
+        try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
+            // when
+            entries = appendSmall(journal, before);
+            journal.avoidStoresAfter(Duration.ZERO);
+            entries.addAll(appendSmall(journal, after));
+            entries.addAll(Samples.appendWholeFiles(journal, 1));
+            journal.avoidStoresAfter(Duration.ofHours(1));
+            journal.endSegment();
+            entries.addAll(Samples.append(journal, 20));
+            journal.avoidStoresAfter(Duration.ZERO);
+            entries.addAll(Samples.append(journal, 20));
+
+            // then
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+        assertEquals(2, JournalDirectory.list(config.directory()).size());
+        for (Path file : JournalDirectory.list(config.directory())) {
+            segment = file;
+            assertChronicleReadsAll();
+        }
+        try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+            assertEquals(Doubt.NONE, journal.doubt());
+        }
+    }
+
+    private static List<Entry> appendSmall(ChronicleJournal journal, int count) throws IOException {
+        List<Entry> appended = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Mutation create = new Mutation.Create(Location.of("f" + i));
+            appended.add(new Entry(journal.lastIndex() + 1, 0, 0, 0, 0, create));
+            journal.append(appended.get(i));
+        }
+        return appended;
     }
 
     @Test

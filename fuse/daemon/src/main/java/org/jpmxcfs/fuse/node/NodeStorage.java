@@ -164,7 +164,7 @@ final class NodeStorage extends NodePart {
                         member.map(StoredMember::marks));
         started(stored.afterwards());
         journal = started(stored.journal());
-        journal.postponeSegmentsOnSlowDisk();
+        journal.adaptToSlowDisk();
         materializer = started(stored.materializer());
         loss = LossNote.in(config.data());
         openGap = recovery.examination().report().warning();
