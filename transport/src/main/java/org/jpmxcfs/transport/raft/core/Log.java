@@ -42,6 +42,7 @@ public final class Log {
     private long durableIndex;
     private long committedIndex; // committedIndex <= lastIndex
     private long deliveredIndex; // deliveredIndex <= committedIndex
+    private boolean isReading; // the next entries to deliver, on another thread
     boolean isInstalling; // a snapshot is replacing the state; journal and state stay as they are
 
     Log(ReplicaRecovery recovery, Source source, RaftSettings settings) {
@@ -219,49 +220,33 @@ public final class Log {
         }
     }
 
-    /**
-     * Consecutive entries from one that the journal holds; see {@link Source#entries}. The list is
-     * empty if that entry is unreadable, which is tolerated only after its delivery.
-     */
-    List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
-        if (tail.contains(fromIndex)) {
-            return tail.from(fromIndex, bytesMax, countMax);
-        }
-        return checked(
-                fromIndex, source.entries(fromIndex, bytesMax, countToRead(fromIndex, countMax)));
-    }
-
     boolean isInMemory(long index) {
         return tail.contains(index);
     }
 
-    /** As {@link #entries}, without waiting for the disk; see {@link Source#pollEntries}. */
+    /**
+     * Consecutive entries from one that the journal holds; see {@link Source#pollEntries}. The list
+     * is empty if that entry is unreadable, which is tolerated only after its delivery.
+     */
     Optional<List<Entry>> pollEntries(long fromIndex, int bytesMax, int countMax) {
         if (tail.contains(fromIndex)) {
             return Optional.of(tail.from(fromIndex, bytesMax, countMax));
         }
-        return source.pollEntries(fromIndex, bytesMax, countToRead(fromIndex, countMax))
-                .filter(read -> read.isEmpty() || holds(read.get(read.size() - 1)))
-                .map(read -> checked(fromIndex, read));
-    }
-
-    /** Whether an entry was not replaced while it was read; then none before it was either. */
-    private boolean holds(Entry entry) {
-        return termAt(entry.index()) == entry.term();
-    }
-
-    private int countToRead(long fromIndex, int countMax) {
         long limit = lastIndex + 1 - tail.size(); // those in the tail may be about to change
-        return (int) Math.min(countMax, limit - fromIndex);
-    }
-
-    private List<Entry> checked(long fromIndex, List<Entry> read) {
+        int count = (int) Math.min(countMax, limit - fromIndex);
+        Optional<List<Entry>> polled = source.pollEntries(fromIndex, bytesMax, count);
+        if (polled.isEmpty()) {
+            return polled;
+        }
+        List<Entry> read = polled.get().subList(0, Math.min(count, polled.get().size()));
         Invariants.check(
                 read.isEmpty() ? fromIndex <= deliveredIndex : read.get(0).index() == fromIndex,
                 "journal cannot read entry %d, last is %d",
                 fromIndex,
                 lastIndex);
-        return read;
+        // If the last one was not replaced while it was read, none before it was.
+        Entry last = read.isEmpty() ? null : read.get(read.size() - 1);
+        return last == null || termAt(last.index()) == last.term() ? Optional.of(read) : Optional.empty();
     }
 
     // --- commit and delivery --------------------------------------------------------------------
@@ -272,8 +257,9 @@ public final class Log {
         committedIndex = Math.max(committedIndex, index);
     }
 
+    /** Whether a further step would deliver entries, without any input. */
     public boolean hasUndelivered() {
-        return !isInstalling && deliveredIndex < deliverableIndex();
+        return !isInstalling && !isReading && deliveredIndex < deliverableIndex();
     }
 
     /** The state never holds an entry that this node's own journal lacks. */
@@ -283,11 +269,14 @@ public final class Log {
 
     /** Returns the next committed entries, a bounded number, and marks them as delivered. */
     List<Entry> takeUndelivered() {
+        isReading = false;
         if (!hasUndelivered()) {
             return List.of();
         }
         int countMax = (int) Math.min(DELIVERY_COUNT_MAX, deliverableIndex() - deliveredIndex);
-        List<Entry> batch = entries(deliveredIndex + 1, deliveryBytesMax, countMax);
+        List<Entry> batch =
+                pollEntries(deliveredIndex + 1, deliveryBytesMax, countMax).orElse(List.of());
+        isReading = batch.isEmpty();
         deliveredIndex += batch.size();
         return batch;
     }

@@ -39,8 +39,9 @@ public interface Source {
     List<Entry> entries(long fromIndex, int bytesMax, int countMax);
 
     /**
-     * As {@link #entries}, for a peer, which can wait. The result is empty while another thread
-     * reads the entries; a step follows when they are there.
+     * As {@link #entries}, without waiting for the disk. The result is empty while another thread
+     * reads the entries, and a step follows when they are there. They may be those of an earlier
+     * call with the same first index and a higher count.
      */
     default Optional<List<Entry>> pollEntries(long fromIndex, int bytesMax, int countMax) {
         return Optional.of(entries(fromIndex, bytesMax, countMax));

@@ -449,13 +449,13 @@ class LeaderTest {
         for (int i = 0; i < 2 * Log.DELIVERED_TAIL_COUNT_MAX; i++) {
             node.acknowledgedBy(2).receive(2, forward(3));
         }
-        assertEquals(1, node.replica.log().entries(5, 1, 1).size());
+        assertEquals(1, node.replica.log().pollEntries(5, 1, 1).orElseThrow().size());
 
         // when
         node.acknowledgedBy(3).take(new Input.Tick());
 
         // then
-        assertEquals(List.of(), node.replica.log().entries(5, 1, 1));
+        assertEquals(List.of(), node.replica.log().pollEntries(5, 1, 1).orElseThrow());
     }
 
     private long orderedOfTenRequests() {

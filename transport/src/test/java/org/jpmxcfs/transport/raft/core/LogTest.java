@@ -47,8 +47,8 @@ class LogTest {
         log.append(entry(4, 2), step);
 
         // then what is read from disk ends before them
-        assertEquals(List.of(1L, 1L, 1L), terms(log.entries(1, ALL, ALL)));
-        assertEquals(List.of(2L), terms(log.entries(4, ALL, ALL)));
+        assertEquals(List.of(1L, 1L, 1L), terms(log.pollEntries(1, ALL, ALL).orElseThrow()));
+        assertEquals(List.of(2L), terms(log.pollEntries(4, ALL, ALL).orElseThrow()));
         assertEquals(2, log.termAt(4));
         assertEquals(Log.UNKNOWN, log.termAt(5));
     }
@@ -108,11 +108,11 @@ class LogTest {
 
         // when, then
         log.truncateFrom(3, step);
-        assertEquals(List.of(1L, 1L), terms(log.entries(1, ALL, ALL)));
+        assertEquals(List.of(1L, 1L), terms(log.pollEntries(1, ALL, ALL).orElseThrow()));
 
         log.restartAt(new SnapshotMetadata(0, 0, List.of()), step);
         log.append(entry(1, 2), step);
-        assertEquals(List.of(2L), terms(log.entries(1, ALL, ALL)));
+        assertEquals(List.of(2L), terms(log.pollEntries(1, ALL, ALL).orElseThrow()));
     }
 
     @Test
@@ -127,15 +127,15 @@ class LogTest {
         }
         log.writes().endStep(0);
         log.stored(1);
-        assertEquals(2, log.entries(1, 2 * bytes, ALL).size());
-        assertEquals(1, log.entries(1, 1, ALL).size());
+        assertEquals(2, log.pollEntries(1, 2 * bytes, ALL).orElseThrow().size());
+        assertEquals(1, log.pollEntries(1, 1, ALL).orElseThrow().size());
 
         // when
         log.trim(0);
 
         // then
-        assertEquals(List.of(1L), terms(log.entries(1, ALL, ALL)));
-        assertEquals(List.of(2L, 2L), terms(log.entries(2, ALL, ALL)));
+        assertEquals(List.of(1L), terms(log.pollEntries(1, ALL, ALL).orElseThrow()));
+        assertEquals(List.of(2L, 2L), terms(log.pollEntries(2, ALL, ALL).orElseThrow()));
     }
 
     @Test
@@ -155,10 +155,10 @@ class LogTest {
 
         // then the first stays only while a peer lacks it
         log.trim(0);
-        assertEquals(List.of(2L), terms(log.entries(1, ALL, 1)));
+        assertEquals(List.of(2L), terms(log.pollEntries(1, ALL, 1).orElseThrow()));
         log.trim(log.lastIndex());
-        assertEquals(List.of(1L), terms(log.entries(1, ALL, ALL)));
-        assertEquals(List.of(2L), terms(log.entries(2, ALL, 1)));
+        assertEquals(List.of(1L), terms(log.pollEntries(1, ALL, ALL).orElseThrow()));
+        assertEquals(List.of(2L), terms(log.pollEntries(2, ALL, 1).orElseThrow()));
     }
 
     @Test
@@ -276,7 +276,7 @@ class LogTest {
 
         onDisk.remove(1);
 
-        assertEquals(List.of(), log.entries(2, ALL, ALL));
+        assertEquals(List.of(), log.pollEntries(2, ALL, ALL).orElseThrow());
     }
 
     /** Each of its committed entries opens a term and adds a member. */
