@@ -82,17 +82,6 @@ final class Chronicle {
                 .build();
     }
 
-    /** Where the queue has mapped its metadata, in which each append takes a lock. */
-    static long metadataAddress(SingleChronicleQueue queue) {
-        Bytes<?> mapped = queue.metaStore().bytes();
-        try {
-            mapped.readPositionRemaining(0, 1); // finds the chunk
-            return mapped.addressForRead(0);
-        } finally {
-            mapped.releaseLast();
-        }
-    }
-
     /**
      * A failed disk shows as a fault in mapped memory. The virtual machine turns it into an {@code
      * InternalError} except where it still interprets a compare-and-swap: there it dies. Chronicle

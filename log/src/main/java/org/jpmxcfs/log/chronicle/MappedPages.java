@@ -29,13 +29,6 @@ final class MappedPages {
     private static final long PREPARED_BYTES_MAX = 256 << 10;
     private static final long RELEASED_BYTES_MIN = 1 << 20;
 
-    /** The kernel hardly writes a page back, and then stalls, so soon after a store into it. */
-    private static final long WRITABLE_NANOS = 1_000_000;
-
-    private long headerAddress; // of the newest segment; 0 before the first
-    private long metadataAddress;
-    private long writableTo; // a position
-    private long writableUntilNanos;
     private long preparedTo;
     private long recentBytes;
     private long releasedTo;
@@ -59,41 +52,9 @@ final class MappedPages {
         }
         long bytes = Math.min(recentBytes + OS.pageSize(), PREPARED_BYTES_MAX);
         long to = Math.min(position + bytes, end);
-        populate(address, to - position);
-        preparedTo = to;
-    }
-
-    /** Notes the pages that Chronicle changes with each record, besides those of the record. */
-    void setHeaders(long ofSegment, long ofMetadata) {
-        headerAddress = ofSegment;
-        metadataAddress = ofMetadata;
-        writableTo = 0;
-    }
-
-    /**
-     * Takes the page faults of an append in system calls. A fault waits for a busy file system. In
-     * Java code it would delay the next safepoint meanwhile, and so stop all threads.
-     *
-     * @param address that of {@code position}, where the record begins
-     */
-    void makeWritable(long position, long address, long bytes) {
-        boolean isExpired = writableTo == 0 || System.nanoTime() - writableUntilNanos >= 0;
-        if (isExpired) {
-            populate(metadataAddress, 1);
-            populate(headerAddress, 1);
-        }
-        if (isExpired || position + bytes > writableTo) {
-            populate(address, bytes);
-            writableTo = OS.pageAlign(position + bytes);
-        }
-        if (isExpired) {
-            writableUntilNanos = System.nanoTime() + WRITABLE_NANOS;
-        }
-    }
-
-    private static void populate(long address, long bytes) {
         long inPage = address % OS.pageSize();
-        advise(address - inPage, bytes + inPage, POPULATE_WRITE);
+        advise(address - inPage, to - position + inPage, POPULATE_WRITE);
+        preparedTo = to;
     }
 
     /**

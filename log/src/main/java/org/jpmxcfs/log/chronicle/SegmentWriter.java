@@ -1,10 +1,10 @@
 package org.jpmxcfs.log.chronicle;
 
-import java.time.Duration;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A store into a mapped page can wait for a busy disk, and then stops all threads at the next
  * safepoint. So after the first stall, the rest of that segment is written by system calls, too.
+ * Faulting the page in by {@code MADV_POPULATE_WRITE} would be worse: that call holds the lock of
+ * the whole address space while it waits, so no thread could map memory.
  *
  * <p>One thread at a time appends and begins segments. Another one may {@link #sync} and {@link
  * #preparePages} meanwhile, but not while a segment begins.
@@ -52,9 +54,6 @@ final class SegmentWriter {
     /** From here on one call is faster than storing into pages: each costs a fault. */
     private static final int LARGE_BYTES = 32 << 10;
 
-    /** Chronicle's length before a record, its padding, and the empty length after it. */
-    private static final int FRAMING_BYTES = 16;
-
     private final Path directory;
     private final Path queueDirectory;
     private final DiskReserve reserve;
@@ -62,13 +61,13 @@ final class SegmentWriter {
     private final boolean isPlain;
     private SingleChronicleQueue queue; // null for plain files, and until a segment is created
     private ExcerptAppender appender;
-    private long metadataAddress; // in Chronicle's mapping
     private final Bytes<ByteBuffer> frameBytes;
     final ByteBuffer frame; // the same, where the next record is encoded from 0 on
     private final MappedPages pages = new MappedPages();
     final LongAdder writtenBytes = new LongAdder();
     private volatile long stallNanos = Long.MAX_VALUE; // an append that takes so long has stalled
     private volatile boolean hasStalled; // in the newest segment
+    private boolean hasLeftAppender; // therefore; Chronicle's position is outdated
     private long allocatedBytes; // for all segments since the journal was opened
     private volatile SegmentFile file; // null while no segment is open
     private volatile String failure; // null while there is none
@@ -209,16 +208,13 @@ final class SegmentWriter {
 
     private void appendMapped(int length) throws JournalException {
         try {
-            long startNanos = System.nanoTime();
-            if (!hasStalled) {
-                int storedBytes = length >= LARGE_BYTES ? 0 : length;
-                pages.makeWritable(position, positionAddress, storedBytes + FRAMING_BYTES);
-                checkStall(startNanos);
-            }
-            if (hasStalled) {
+            // Now and then Chronicle puts a part of its index after the last record.
+            hasLeftAppender = hasLeftAppender || (hasStalled && file.isUnusedAfter(position));
+            if (hasLeftAppender) {
                 position = file.writeRecord(frame, length, position);
                 return;
             }
+            long startNanos = System.nanoTime();
             if (length >= LARGE_BYTES) {
                 write(length);
             } else {
@@ -230,11 +226,9 @@ final class SegmentWriter {
         }
     }
 
-    private void checkStall(long startNanos) throws IOException {
-        // Now and then Chronicle puts a part of its index after the last record.
-        if (System.nanoTime() - startNanos >= stallNanos && file.isUnusedAfter(position)) {
+    private void checkStall(long startNanos) {
+        if (System.nanoTime() - startNanos >= stallNanos) {
             hasStalled = true;
-            LOG.debug("{}: an append has stalled; writing by system calls", directory);
         }
     }
 
@@ -284,7 +278,9 @@ final class SegmentWriter {
 
     void preparePages() {
         if (!isPlain && !hasStalled && file != null) {
+            long startNanos = System.nanoTime();
             pages.prepare(position, positionAddress, file.allocatedTo());
+            checkStall(startNanos);
         }
     }
 
@@ -314,7 +310,6 @@ final class SegmentWriter {
             queue = Chronicle.create(queueDirectory, clock::get);
             appender = queue.createAppender();
             appender.singleThreadedCheckDisabled(true);
-            metadataAddress = Chronicle.metadataAddress(queue);
         }
     }
 
@@ -324,17 +319,17 @@ final class SegmentWriter {
      */
     void begin(SegmentFile next, int cycle, int length) throws IOException {
         long end = position;
-        if (hasStalled) {
+        if (hasLeftAppender) {
             file.writeEnd(end);
-            hasStalled = false;
         }
+        hasLeftAppender = false;
+        hasStalled = false;
         if (!isPlain) {
             // Chronicle begins a file when its clock reaches the next cycle, and closes the
             // previous.
             clock.set(JournalDirectory.timeOf(cycle));
             pages.segmentBegun();
             store(length);
-            pages.setHeaders(positionAddress - position, metadataAddress);
         } else if (file != null) {
             try {
                 file.appendEnd();

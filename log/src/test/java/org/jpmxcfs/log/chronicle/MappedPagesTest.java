@@ -81,23 +81,6 @@ class MappedPagesTest {
         assertTrue(isNewTime(7), "what may not be touched is ready");
     }
 
-    @Test
-    void shouldTakeThePageFaultsOfAnAppendInAdvance() throws IOException {
-        Assumptions.assumeTrue(isNewTime(15), "this file system or kernel keeps no such times");
-        long address = Bytes.wrapForRead(memory).addressForRead(0);
-        pages.setHeaders(address, address + 10 * PAGE_BYTES);
-
-        // when a record crosses from page 4 into page 5
-        long position = 5L * PAGE_BYTES - 10;
-        pages.makeWritable(position, address + position, 20);
-
-        // then
-        for (int page : new int[] {0, 4, 5, 10}) {
-            assertFalse(isNewTime(page), "a fault in page " + page);
-        }
-        assertTrue(isNewTime(6), "more than was needed is written");
-    }
-
     /** Whether a store into a page gives the file a new time, once the clock has moved on. */
     private boolean isNewTime(int page) throws IOException {
         FileTime before = Files.getLastModifiedTime(file);

@@ -1,12 +1,5 @@
 package org.jpmxcfs.log.chronicle;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import org.jpmxcfs.log.model.Mutation;
-import org.jpmxcfs.log.model.Location;
-import org.jpmxcfs.log.Doubt;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -16,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,11 +19,17 @@ import net.openhft.chronicle.queue.ExcerptTailer;
 import net.openhft.chronicle.queue.TailerDirection;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Chronicle's reader reads each uncompressed segment in both directions, whoever wrote it. */
 class QueueFormatTest {
