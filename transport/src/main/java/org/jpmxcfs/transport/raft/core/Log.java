@@ -246,7 +246,9 @@ public final class Log {
                 lastIndex);
         // If the last one was not replaced while it was read, none before it was.
         Entry last = read.isEmpty() ? null : read.get(read.size() - 1);
-        return last == null || termAt(last.index()) == last.term() ? Optional.of(read) : Optional.empty();
+        return last == null || termAt(last.index()) == last.term()
+                ? Optional.of(read)
+                : Optional.empty();
     }
 
     // --- commit and delivery --------------------------------------------------------------------

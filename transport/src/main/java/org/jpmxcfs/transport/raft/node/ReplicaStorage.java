@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a replica has on this node's disk: journal, mark and snapshots. A {@link StepWriter} calls
- * the methods that write, and the loop thread the others. Syncs, reads and other long
- * work run on threads of their own and report to the loop thread.
+ * the methods that write, and the loop thread the others. Syncs, reads and other long work run on
+ * threads of their own and report to the loop thread.
  */
 final class ReplicaStorage implements Step.Storage<IOException>, Source {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.jpmxcfs.log.Ballot;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class LogTest {
     private static final int ALL = Integer.MAX_VALUE;
+    private static final int ON_DISK = 99; // an origin
 
     private final List<Entry> onDisk = new ArrayList<>();
 
@@ -117,13 +119,13 @@ class LogTest {
 
     @Test
     void shouldLimitABatchAndItsMemoryByBytes() {
-        // given three entries, which the disk shows with another term
+        // given three entries, which the disk shows with another origin
         int bytes = Weight.of(entry(1, 1));
         RaftSettings small = new RaftSettings(ALL, ALL, ALL, 2 * bytes, ALL, ALL, ALL);
         Log log = new Log(recovery(), disk, small);
         for (int index = 1; index <= 3; index++) {
             log.append(entry(index, 2), new Step(0));
-            onDisk.add(entry(index, 1));
+            onDisk.add(new Entry(index, 2, ON_DISK, 0, 0, DrivenReplica.CHANGE));
         }
         log.writes().endStep(0);
         log.stored(1);
@@ -134,17 +136,18 @@ class LogTest {
         log.trim(0);
 
         // then
-        assertEquals(List.of(1L), terms(log.pollEntries(1, ALL, ALL).orElseThrow()));
-        assertEquals(List.of(2L, 2L), terms(log.pollEntries(2, ALL, ALL).orElseThrow()));
+        assertEquals(List.of(true), areFromDisk(log.pollEntries(1, ALL, ALL).orElseThrow()));
+        assertEquals(
+                List.of(false, false), areFromDisk(log.pollEntries(2, ALL, ALL).orElseThrow()));
     }
 
     @Test
     void shouldKeepAllUndeliveredEntriesInMemoryButFewDeliveredOnes() {
-        // given many entries, which the disk shows with another term
+        // given many entries, which the disk shows with another origin
         Log log = new Log(recovery(), disk, RaftSettings.defaults());
         for (int index = 1; index <= 3 * Log.DELIVERED_TAIL_COUNT_MAX; index++) {
             log.append(entry(index, 2), new Step(0));
-            onDisk.add(entry(index, 1));
+            onDisk.add(new Entry(index, 2, ON_DISK, 0, 0, DrivenReplica.CHANGE));
         }
         log.writes().endStep(0);
         log.stored(1);
@@ -155,10 +158,22 @@ class LogTest {
 
         // then the first stays only while a peer lacks it
         log.trim(0);
-        assertEquals(List.of(2L), terms(log.pollEntries(1, ALL, 1).orElseThrow()));
+        assertEquals(List.of(false), areFromDisk(log.pollEntries(1, ALL, 1).orElseThrow()));
         log.trim(log.lastIndex());
-        assertEquals(List.of(1L), terms(log.pollEntries(1, ALL, ALL).orElseThrow()));
-        assertEquals(List.of(2L), terms(log.pollEntries(2, ALL, 1).orElseThrow()));
+        assertEquals(List.of(true), areFromDisk(log.pollEntries(1, ALL, ALL).orElseThrow()));
+        assertEquals(List.of(false), areFromDisk(log.pollEntries(2, ALL, 1).orElseThrow()));
+    }
+
+    private static List<Boolean> areFromDisk(List<Entry> entries) {
+        return entries.stream().map(entry -> entry.origin() == ON_DISK).toList();
+    }
+
+    @Test
+    void shouldNotTakeEntriesThatWereReplacedWhileTheyWereRead() {
+        Log log = logWithEntriesOfTerm(1, 2);
+        onDisk.set(1, entry(2, 2));
+
+        assertEquals(Optional.empty(), log.pollEntries(1, ALL, ALL));
     }
 
     @Test
