@@ -273,6 +273,33 @@ enum SabotageKind {
             ClusterScenario.SLOW_FOLLOWER,
             1),
 
+    HEARTBEATS_WAIT_FOR_THE_DISK(
+            "a leader sends no heartbeat while an append waits for the disk",
+            "own rule",
+            "transport.raft.core.Leader",
+            "if (!isMuted) {",
+            "if (!isMuted && log.writes().isEmpty()) {",
+            ClusterScenario.BACKUP,
+            5),
+
+    HANGING_LEADER_STAYS(
+            "a leader whose disk hangs never gives way",
+            "own rule",
+            "transport.raft.core.Leader",
+            "if (isLeftBehind(now)) {",
+            "if (false) {",
+            ClusterScenario.HANGING_LEADER_DISK,
+            1),
+
+    UNSTORED_ENTRY_ACKNOWLEDGED(
+            "a member acknowledges an entry that still waits for its disk",
+            "etcd#14370",
+            "transport.raft.core.Log",
+            "if (source.isDurableAtOnce()) { step.persist(entry, 0);",
+            "if (source.isDurableAtOnce()) { durableIndex = lastIndex; step.persist(entry, 0);",
+            ClusterScenario.RANDOM,
+            500),
+
     MOVE_ANSWERED_AT_ONCE(
             "a move is answered before its target has applied it",
             "own rule",
