@@ -2,11 +2,11 @@ package org.jpmxcfs.materializer.tree;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jpmxcfs.log.model.Coded;
@@ -55,11 +55,14 @@ public final class RequestLedger {
     }
 
     /**
-     * The requests of a node with the highest numbers, and their outcomes. Requests can overtake
-     * each other, so only the lowest may be evicted: any copy of it is refused as late.
+     * The newest requests of a node with their outcomes, in the order in which they came.
+     *
+     * <p>Eviction by arrival is a rule of the tree: it decides outcomes, which all releases must
+     * compute alike. So a request that overtook another is briefly neither remembered nor late, and
+     * only the leader can keep a copy of it from being applied again, by not appending it.
      */
     private static final class Replies {
-        private final NavigableMap<Long, Outcome> byRequest = new TreeMap<>();
+        private final Map<Long, Outcome> byRequest = new LinkedHashMap<>();
         private long newest; // highest request id; 0 if there is none
 
         private Outcome find(long requestId) {
@@ -71,7 +74,9 @@ public final class RequestLedger {
             byRequest.put(requestId, outcome);
             newest = Math.max(newest, requestId);
             if (byRequest.size() > REQUESTS_MAX) {
-                byRequest.remove(byRequest.firstKey());
+                long oldest = byRequest.keySet().iterator().next();
+                byRequest.remove(oldest);
+                newest = oldest == newest ? Collections.max(byRequest.keySet()) : newest;
             }
         }
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -198,22 +197,5 @@ class RequestLedgerTest {
         t.apply(2, CREATE);
 
         assertNotEquals(first, t.tree.ledger().rows());
-    }
-
-    @Test
-    void shouldNotApplyALateCopyOfARequestThatOvertookAnother() {
-        // given
-        t.apply(2, CREATE);
-        t.apply(1, APPEND);
-        t.delete("f");
-        for (long id = 3; id <= RequestLedger.REQUESTS_MAX + 1; id++) {
-            t.apply(id, new Mutation.Create(Location.of("f" + id)));
-        }
-
-        // when
-        t.apply(2, CREATE);
-
-        // then
-        assertNull(t.tree.find("f"));
     }
 }
