@@ -22,6 +22,7 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -211,13 +212,44 @@ public final class Recovery {
             case CONTINUE -> reportLag();
             case IMPORT -> importChanged(found);
             case BEGIN_JOURNAL -> beginJournal();
-            case REBUILD ->
-                    notices.accept(
-                            "%s. It was rebuilt from the journal, with %s.%s"
-                                    .formatted(reasonToRebuild, served, exchange()));
+            case REBUILD -> {
+                Optional<String> other = otherTreeThanStored();
+                other.ifPresent(
+                        tree ->
+                                LossNote.write(
+                                        data, "the node continued with " + tree, clock.instant()));
+                notices.accept(
+                        "%s. It was rebuilt from the journal, with %s.%s"
+                                .formatted(reasonToRebuild, other.orElse(served), exchange()));
+            }
             case REJOIN -> rejoin();
             case AWAIT_REPAIR, REFUSE ->
                     throw new UserException(examination.report().refusal().orElseThrow());
+        }
+    }
+
+    /** Describes a rebuilt tree whose version contradicts the database that it replaces. */
+    private Optional<String> otherTreeThanStored() throws IOException {
+        DatabasePosition stored = examination.origin().position();
+        DatabasePosition replayed = JournalBase.positionOf(rebuilt);
+        boolean isOther =
+                replayed.journalId().filter(stored::follows).isPresent()
+                        && replayed.appliedIndex() == stored.appliedIndex()
+                        && replayed.treeVersion() != stored.treeVersion()
+                        && isVersionOfStoredRoot(stored.treeVersion());
+        return isOther
+                ? Optional.of(
+                        "another tree than the database held as of entry %d; see 'A replay ends in another tree' in docs/emergency.md"
+                                .formatted(stored.appliedIndex()))
+                : Optional.empty();
+    }
+
+    /** The position has no checksum, so it counts only if the root's row confirms it. */
+    private boolean isVersionOfStoredRoot(long version) {
+        try (DatabaseReader stored = DatabaseReader.openEdited(data.database())) {
+            return stored.loadEdited(new ArrayList<>()).version() == version;
+        } catch (StoreException unreadable) {
+            return false;
         }
     }
 

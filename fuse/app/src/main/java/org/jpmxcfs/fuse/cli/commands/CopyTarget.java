@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
+import org.jpmxcfs.fuse.cluster.stopped.ReplayCheck;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.model.Names;
@@ -31,7 +33,11 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
      * @param notes receives what the copy lacks although it has succeeded
      */
     OpenPast.Copied write(
-            OpenPast past, Moment moment, ProgressListener progress, Consumer<String> notes)
+            DataDirectory data,
+            OpenPast past,
+            Moment moment,
+            ProgressListener progress,
+            Consumer<String> notes)
             throws IOException {
         OpenPast.Copied copied =
                 isDatabase
@@ -39,6 +45,9 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
                         : past.exportTo(location, treePath, moment, progress);
         if (Files.isDirectory(location.resolve(Names.toText(treePath))) || isDatabase) {
             past.caveatAt(copied.index()).ifPresent(notes);
+        }
+        if (treePath.isEmpty()) {
+            ReplayCheck.RECENT.difference(data, progress).ifPresent(notes);
         }
         return copied;
     }

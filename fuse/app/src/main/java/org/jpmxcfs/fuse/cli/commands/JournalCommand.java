@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
+import org.jpmxcfs.fuse.cluster.stopped.ReplayCheck;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DataReport;
@@ -209,7 +210,10 @@ public final class JournalCommand extends CommandGroup {
 
     @Command(
             name = "verify",
-            description = "Check every entry; exit status 1 if one is damaged.",
+            description = {
+                "Check every entry; exit status 1 if one is damaged.",
+                "The status is also 1 if a replay ends in another tree than config.db holds."
+            },
             footer = "  jpmxcfs journal verify && echo intact")
     void verify(@Mixin NodeDirOption dataDir, @Mixin JsonOption json) throws IOException {
         DataDirectory data = dataDir.withOwnJournal();
@@ -221,16 +225,18 @@ public final class JournalCommand extends CommandGroup {
             next = NextStart.unknown(firstDamage(data).stream().toList(), FailureText.of(e));
         }
         data.noteFindings(next.findings());
-        boolean isIntact = next.findings().isEmpty();
-        String verdict = isIntact ? "intact" : next.outcome();
+        // No repair removes such a difference, so it is not noted as damage.
+        Optional<String> difference =
+                next.findings().isEmpty() ? differenceOfReplay(data) : Optional.empty();
+        List<String> findings = difference.map(List::of).orElse(next.findings());
+        boolean isIntact = findings.isEmpty();
+        String verdict = isIntact ? "intact" : difference.orElse(next.outcome());
         if (json.isWanted()) {
             out().println(
                             Facts.object()
                                     .put("directory", data.journal().toString())
                                     .put("intact", isIntact)
-                                    .put(
-                                            "damage",
-                                            isIntact ? null : String.join("; ", next.findings()))
+                                    .put("damage", isIntact ? null : String.join("; ", findings))
                                     .put("verdict", verdict));
         } else if (isIntact) {
             out().println(data.journal() + ": " + verdict);
@@ -239,7 +245,13 @@ public final class JournalCommand extends CommandGroup {
         }
         if (!isIntact) {
             out().flush();
-            throw new UserException(next.text());
+            throw new UserException(difference.orElse(next.text()));
+        }
+    }
+
+    private Optional<String> differenceOfReplay(DataDirectory data) {
+        try (ProgressLine progress = ProgressLine.on(err(), "replaying the journal")) {
+            return ReplayCheck.WHOLE.difference(data, progress);
         }
     }
 
@@ -293,7 +305,9 @@ public final class JournalCommand extends CommandGroup {
                             + (isRepaired
                                     ? "repaired"
                                     : isIntact
-                                            ? "intact, nothing to repair"
+                                            ? differenceOfReplay(data)
+                                                    .map(line -> "unchanged; " + line)
+                                                    .orElse("intact, nothing to repair")
                                             : "unchanged; the next start needs no repair"));
             json.print(
                     new Repaired(

@@ -8,6 +8,7 @@ import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.TimeText;
@@ -53,10 +54,11 @@ public final class ReplayCommand extends PrintingCommand {
     @Override
     protected void run() throws IOException {
         CopyTarget target = CopyTarget.of(into, "");
-        Moment moment = NodeHistory.resolve(dataDir.withJournal(), reading(), to);
-        try (OpenPast open = OpenPast.of(dataDir.withJournal());
+        DataDirectory data = dataDir.withJournal();
+        Moment moment = NodeHistory.resolve(data, reading(), to);
+        try (OpenPast open = OpenPast.of(data);
                 ProgressLine progress = ProgressLine.on(err, "replaying the journal")) {
-            OpenPast.Copied copied = target.write(open, moment, progress, this::note);
+            OpenPast.Copied copied = target.write(data, open, moment, progress, this::note);
             json.text()
                     .println(
                             target.location()

@@ -169,10 +169,11 @@ public final class RestoreCommand extends PrintingCommand {
 
     private void copy(TreePath given) throws IOException {
         record Copy(CopyTarget target, OpenPast.Copied copied) {}
-        warnOfDamage(dataDir.withJournalOf(given));
+        DataDirectory data = dataDir.withJournalOf(given);
+        warnOfDamage(data);
         Copy copy =
                 NodeHistory.read(
-                        dataDir.withJournalOf(given),
+                        data,
                         reading(),
                         history -> {
                             CopyTarget target = CopyTarget.of(into, resolved(given, history));
@@ -184,6 +185,7 @@ public final class RestoreCommand extends PrintingCommand {
                                                 Moment last =
                                                         Moment.after(past.timeline().lastIndex());
                                                 return target.write(
+                                                        data,
                                                         past,
                                                         wanted.orElse(last),
                                                         history.progress(),

@@ -183,8 +183,8 @@ public record NextStart(
                 : served;
     }
 
-    private static void copy(DataDirectory data, NodeRecord node, DataDirectory copy)
-            throws IOException {
+    /** Copies the database, and links the other files. */
+    static void copy(DataDirectory data, NodeRecord node, DataDirectory copy) throws IOException {
         boolean isServed = DataDirLock.mountPoint(data).isPresent();
         if (isServed) {
             Backups.copyWhole(data.database(), copy.database()); // the daemon writes it
