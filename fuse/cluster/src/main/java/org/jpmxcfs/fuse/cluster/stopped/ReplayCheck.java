@@ -48,7 +48,7 @@ public enum ReplayCheck {
             } finally {
                 FileTree.delete(directory);
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             LOG.debug("a replay cannot be compared with {}", data.database(), e);
             return Optional.empty();
         }
