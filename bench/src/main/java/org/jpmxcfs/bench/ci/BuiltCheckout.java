@@ -8,11 +8,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.util.UserException;
 
-/** A checkout whose benchmarks are compiled. It runs them in JVMs with the options of this one. */
-final class BuiltCheckout {
+/** A compiled checkout. It runs programs in JVMs with the options of this one. */
+public final class BuiltCheckout {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
@@ -22,7 +23,7 @@ final class BuiltCheckout {
     private final Measurements measured = new Measurements();
 
     /** The output of all programs is appended to {@code log}. */
-    BuiltCheckout(Path directory, Path scratch, Path log) {
+    public BuiltCheckout(Path directory, Path scratch, Path log) {
         this.directory = directory;
         this.scratch = scratch;
         this.log = log;
@@ -30,6 +31,19 @@ final class BuiltCheckout {
 
     /** Builds a revision of the repository in the working directory, below {@code scratch}. */
     static BuiltCheckout ofRevision(String revision, Path scratch, Path log)
+            throws IOException, InterruptedException {
+        return build(revision, scratch, log, "-DskipTests", "-Dspotless.check.skip", "package");
+    }
+
+    /** As {@link #ofRevision}, but compiles only {@code log} and {@code materializer}. */
+    public static BuiltCheckout librariesOf(String revision, Path scratch, Path log)
+            throws IOException, InterruptedException {
+        return build(
+                revision, scratch, log, "-Dapplication", "-pl", "materializer", "-am", "compile");
+    }
+
+    private static BuiltCheckout build(
+            String revision, Path scratch, Path log, String... mavenArguments)
             throws IOException, InterruptedException {
         Path directory = Files.createDirectory(scratch.resolve("revision"));
         String archive = scratch.resolve("revision.tar").toString();
@@ -40,16 +54,11 @@ final class BuiltCheckout {
         checkout.run(
                 "the revision cannot be unpacked",
                 List.of("tar", "-xf", archive, "-C", directory.toString()));
-        checkout.run(
-                "the build of '%s' failed".formatted(revision),
-                List.of(
-                        "mvn",
-                        "-q",
-                        "-B",
-                        "--file=" + directory.resolve("pom.xml"),
-                        "-DskipTests",
-                        "-Dspotless.check.skip",
-                        "package"));
+        List<String> maven =
+                new ArrayList<>(
+                        List.of("mvn", "-q", "-B", "--file=" + directory.resolve("pom.xml")));
+        maven.addAll(List.of(mavenArguments));
+        checkout.run("the build of '%s' failed".formatted(revision), maven);
         return checkout;
     }
 
@@ -87,8 +96,7 @@ final class BuiltCheckout {
     /** Runs one round of a stage, with further options of JMH, and keeps its result. */
     void measure(Stage stage, String... options) throws IOException, InterruptedException {
         Path result = scratch.resolve("round.json");
-        List<String> command = new ArrayList<>(List.of(JAVA));
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        List<String> command = java();
         // With escape analysis, allocation would depend on how far the compiler has come.
         command.add("-XX:-DoEscapeAnalysis");
         command.addAll(List.of("-cp", classes() + ":" + directory.resolve("bench/target/lib/*")));
@@ -100,6 +108,26 @@ final class BuiltCheckout {
         run("the benchmark '%s' failed".formatted(stage.key()), command);
         measured.read(result);
         Files.delete(result);
+    }
+
+    /** Runs a main class with this checkout's {@code log} and {@code materializer}. */
+    public void runWithLibraries(List<Path> otherClasses, List<String> classAndArguments)
+            throws IOException, InterruptedException {
+        StringJoiner classPath = new StringJoiner(":");
+        for (String module : List.of("log", "materializer")) {
+            classPath.add(directory.resolve(module + "/target/classes").toString());
+        }
+        otherClasses.forEach(place -> classPath.add(place.toString()));
+        List<String> command = java();
+        command.addAll(List.of("-cp", classPath.toString()));
+        command.addAll(classAndArguments);
+        run(classAndArguments.get(0) + " failed", command);
+    }
+
+    private static List<String> java() {
+        List<String> command = new ArrayList<>(List.of(JAVA));
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        return command;
     }
 
     private void run(String failure, List<String> command)
