@@ -185,7 +185,7 @@ public final class RandomJournal {
         submit(new Mutation.Rename(Location.of("nodes"), empty));
         submit(new Mutation.Rename(file("other"), empty));
         // Only a transfer can give a guest two configurations.
-        transferRows(row(tree.version() + 1, inodeOf("nodes/n2/lxc"), false, id + ".conf"));
+        transferRows(row(freshInode(), inodeOf("nodes/n2/lxc"), false, id + ".conf"));
         submit(write(rival, 0));
         submit(new Mutation.Truncate(rival, 0));
         submit(new Mutation.Delete(moved));
@@ -207,7 +207,7 @@ public final class RandomJournal {
         }
         submit(new Mutation.VerificationAsked());
         submit(line("t", "sealed"));
-        transferRows(row(tree.version() + 1, 0, false, "s" + entries.size()));
+        transferRows(row(freshInode(), 0, false, "s" + entries.size()));
         submit(new Mutation.Delete(random.nextBoolean() ? seal : Location.of(inodeOf(Tree.SEAL))));
         repeat(held);
         submit(write(kept, 1));
@@ -237,14 +237,14 @@ public final class RandomJournal {
         submit(new Mutation.VerificationAsked()); // abandons it
         part(commit);
         part(new Transfer.Begun(Transfer.Source.DATABASE, 0, 0, "discarded by the next"));
-        part(row(tree.version() + other.tree.version(), 0, false, "discarded"));
+        part(row(freshInode(), 0, false, "discarded"));
         parts.forEach(this::part);
         part(commit);
     }
 
     private void transfersOfOddRows() {
         long file = inodeOf(file("taken").path());
-        long next = tree.version() + 1;
+        long next = freshInode();
         transferRows(row(next, 0, false, "taken"));
         transferRows(row(next, file, false, "below-a-file"));
         transferRows(row(next, next + 9, false, "orphan"));
@@ -357,10 +357,18 @@ public final class RandomJournal {
         return entry;
     }
 
-    /** A transfer whose rows may have the next two inodes. */
+    /**
+     * Higher than every version so far, even of a tree that has diverged from this one. An
+     * unchecked transfer that lowered the version would make that tree reuse inodes.
+     */
+    private long freshInode() {
+        return 1_000 + 10L * entries.size();
+    }
+
+    /** A transfer without a digest, whose rows may have fresh inodes. */
     private void transferRows(Transfer... rows) {
         part(BEGUN);
-        part(new Transfer.Row(0, 0, tree.version() + 2, origin, 7, true, "", new byte[0]));
+        part(new Transfer.Row(0, 0, freshInode() + 1, origin, 7, true, "", new byte[0]));
         List.of(rows).forEach(this::part);
         part(UNCHECKED);
         submit(ChecksumRestart.message(1, "n1"));

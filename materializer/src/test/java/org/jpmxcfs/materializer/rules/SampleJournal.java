@@ -110,14 +110,7 @@ public record SampleJournal(boolean isNearlyFull, List<Entry> entries) {
         List<String> lines = new ArrayList<>();
         Tree tree = base;
         for (Entry entry : entries) {
-            Outcome outcome;
-            try {
-                outcome = tree.apply(entry);
-            } catch (RuntimeException e) {
-                // An unchecked transfer can break a tree that has diverged before.
-                lines.add(entry.index() + " FAILURE " + e);
-                return lines;
-            }
+            Outcome outcome = tree.apply(entry);
             lines.add(
                     String.join(
                             " ",
