@@ -120,7 +120,7 @@ class ArchitectureTest {
         "org.bouncycastle.., transport.pki",
         "io.prometheus.., fuse.http",
         "ru.serce.., fuse.mount.libfuse2",
-        "jnr.ffi.., fuse.machine.libc|fuse.mount|transport.libc|transport.ipc.qb|transport.rrd|transport.corosync.cpg",
+        "jnr.ffi.., log.util|fuse.machine.libc|fuse.mount|transport.libc|transport.ipc.qb|transport.rrd|transport.corosync.cpg",
         "ch.qos.logback.., fuse.machine.logging",
         "picocli.., fuse.cli"
     })

@@ -15,7 +15,9 @@ public final class JournalException extends IOException {
         /** The stored data is inconsistent: checksum, length or order of entries. */
         DAMAGED,
         /** Files that are not ours, or that a newer version wrote. */
-        FOREIGN
+        FOREIGN,
+        /** The journal already has a writer; nothing was changed. */
+        IN_USE
     }
 
     private final Reason reason;

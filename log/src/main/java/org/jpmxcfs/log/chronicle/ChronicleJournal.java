@@ -26,6 +26,7 @@ import org.jpmxcfs.log.JournalException.Reason;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.SyncRule;
+import org.jpmxcfs.log.chronicle.JournalDirectory.WriterLock;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.DiskProbe;
 import org.jpmxcfs.log.util.Invariants;
@@ -55,6 +56,7 @@ public final class ChronicleJournal implements Journal {
 
     private final JournalConfig config;
     private final InstantSource clock;
+    private final WriterLock lock;
     private final UUID id;
     private final SegmentWriter writer;
     private final RecordCodec codec = new RecordCodec();
@@ -80,13 +82,15 @@ public final class ChronicleJournal implements Journal {
     private volatile String obstacle = ""; // why deleted files are not restored, if that is known
     private volatile boolean isClosed;
 
-    private ChronicleJournal(JournalConfig config, InstantSource clock, JournalScan found)
+    private ChronicleJournal(
+            JournalConfig config, InstantSource clock, WriterLock lock, JournalScan found)
             throws IOException {
         SegmentTable table = new SegmentTable(found.segments);
         int newestCycle =
                 table.isEmpty() ? JournalDirectory.cycleOf(clock.millis()) : table.newest().cycle();
         this.config = config;
         this.clock = clock;
+        this.lock = lock;
         this.id = table.isEmpty() ? UUID.randomUUID() : table.newest().start().journal();
         this.boot = found.nextBoot();
         this.lastIndex = table.isEmpty() ? config.coveredIndex() : found.records.lastIndex;
@@ -108,15 +112,27 @@ public final class ChronicleJournal implements Journal {
     // --- opening --------------------------------------------------------------------------------
 
     /**
-     * Opens a journal, or creates it. The caller keeps other writers away.
+     * Opens a journal for writing, or creates it. {@link ReadOnlyJournal} reads one.
      *
+     * @throws JournalException {@code IN_USE} if it has a writer, in any process
      * @throws IllegalStateException if Java runs without the options that the message names
      */
     public static ChronicleJournal open(JournalConfig config, InstantSource clock)
             throws JournalException {
         requireJvmOptions();
+        JournalDirectory.createDirectory(config.directory());
+        WriterLock lock = WriterLock.take(config.directory());
+        try {
+            return open(config, clock, lock);
+        } catch (JournalException | RuntimeException | Error e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    private static ChronicleJournal open(JournalConfig config, InstantSource clock, WriterLock lock)
+            throws JournalException {
         Path directory = config.directory();
-        JournalDirectory.createDirectory(directory);
         JournalDirectory.deleteLeftOvers(directory);
         JournalScan found = JournalScan.of(config);
         if (found.damage != null) {
@@ -129,7 +145,7 @@ public final class ChronicleJournal implements Journal {
                 Files.delete(found.unfinished);
             }
             found.starts.update(directory, found.segments);
-            journal = new ChronicleJournal(config, clock, found);
+            journal = new ChronicleJournal(config, clock, lock, found);
         } catch (IOException e) {
             throw IoErrors.notWritten("cannot prepare the journal " + directory, directory, e);
         }
@@ -719,7 +735,9 @@ public final class ChronicleJournal implements Journal {
                 sync.syncRecords();
             }
         } finally {
-            writer.close();
+            try (lock) {
+                writer.close();
+            }
         }
         writer.requireNoFailure();
     }

@@ -21,12 +21,14 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.chronicle.JournalDirectory.WriterLock;
 import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.model.Entry;
 
 /**
  * The files of a journal directory that may be damaged, or mixed with those of a backup. It selects
- * the segments that count, reads past damage, and repairs it. One thread.
+ * the segments that count, reads past damage, and repairs it. A repair fails with {@code IN_USE}
+ * while another process writes the journal. One thread.
  */
 public final class JournalFiles {
     private final Path directory;
@@ -385,13 +387,17 @@ public final class JournalFiles {
     public List<Path> setUnusableAside(Instant now) throws IOException {
         List<Path> kept = new ArrayList<>();
         for (Path file : unusable) {
-            kept.addAll(JournalDirectory.putAside(file, now));
+            kept.addAll(asWriter(() -> JournalDirectory.putAside(file, now)));
         }
         return kept;
     }
 
     /** Ends the journal before a gap. Returns the dated names of the former files. */
     public List<Path> cut(Gap gap, Instant now) throws IOException {
+        return asWriter(() -> cutBefore(gap, now));
+    }
+
+    private List<Path> cutBefore(Gap gap, Instant now) throws IOException {
         segments.removeIf(
                 segment ->
                         segment.start().number() > gap.segment()
@@ -419,7 +425,6 @@ public final class JournalFiles {
         Segment newest = segments.get(segments.size() - 1);
         SegmentStart before = newest.start();
         if (remaining.get(remaining.size() - 1).segment() == before.number()) {
-            Repair.mark(directory); // a vote may be lost
             Segment next =
                     standIn(
                             newest,
@@ -428,8 +433,12 @@ public final class JournalFiles {
                             ballot,
                             Math.min(committedIndex, lastIndex));
             Path copy = directory.resolve(JournalDirectory.COPYING);
-            Repair.SegmentCopy.writeEmpty(next, copy);
-            DurableFiles.move(copy, JournalDirectory.fileOf(directory, next.cycle()));
+            WriterLock lock = WriterLock.takeUnlessHeld(directory);
+            try (lock) {
+                Repair.mark(directory); // a vote may be lost
+                Repair.SegmentCopy.writeEmpty(next, copy);
+                DurableFiles.move(copy, JournalDirectory.fileOf(directory, next.cycle()));
+            }
         }
     }
 
@@ -463,6 +472,15 @@ public final class JournalFiles {
             LongFunction<Entry> substitutes,
             Instant now)
             throws IOException {
+        return asWriter(() -> rewrite(filled, replaced, substitutes, now));
+    }
+
+    private List<Path> rewrite(
+            List<Gap> filled,
+            List<EntryRange> replaced,
+            LongFunction<Entry> substitutes,
+            Instant now)
+            throws IOException {
         List<Path> kept = new ArrayList<>();
         // Newest first: after a crash, a range that is replaced in part still begins with its gap.
         for (int i = segments.size() - 1; i >= 0; i--) {
@@ -483,6 +501,13 @@ public final class JournalFiles {
         }
         DurableFiles.sync(directory);
         return kept;
+    }
+
+    private <T> T asWriter(ReaderLock.Step<T> repair) throws IOException {
+        WriterLock lock = WriterLock.takeUnlessHeld(directory);
+        try (lock) {
+            return repair.run();
+        }
     }
 
     private static boolean isPartOf(Gap gap, Segment segment) {

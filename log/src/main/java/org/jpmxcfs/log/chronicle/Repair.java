@@ -17,6 +17,7 @@ import java.util.function.LongFunction;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.chronicle.JournalDirectory.WriterLock;
 import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.FileTree;
@@ -32,7 +33,8 @@ final class Repair {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try {
+        WriterLock lock = WriterLock.take(directory);
+        try (lock) {
             return run(config, clock.instant());
         } catch (IOException e) {
             throw IoErrors.notWritten("cannot repair the journal " + directory, directory, e);

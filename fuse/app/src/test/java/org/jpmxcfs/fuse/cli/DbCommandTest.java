@@ -21,8 +21,8 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.StoredNode;
-import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.Prerequisites;
+import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,9 +92,7 @@ class DbCommandTest {
         Path node = dir.resolve("node");
         makeNode(node);
         Path database = node.resolve("config.db");
-        int lock =
-                Libc.lockOrFail(Files.createFile(node.resolve(".pmxcfs.lockfile")) + "")
-                        .orElseThrow();
+        Flock lock = Flock.tryTakePrivate(node.resolve(".pmxcfs.lockfile")).orElseThrow();
         try (Connection pmxcfs = DriverManager.getConnection("jdbc:sqlite:" + database);
                 Statement statement = pmxcfs.createStatement()) {
             statement.execute("PRAGMA locking_mode=EXCLUSIVE"); // any other connection fails
@@ -113,7 +111,7 @@ class DbCommandTest {
             CommandRun over = db("export", database.toString());
             assertTrue(over.err().contains("of a running daemon"), over::toString);
         } finally {
-            Libc.close(lock);
+            lock.close();
         }
 
         // and after pmxcfs has stopped

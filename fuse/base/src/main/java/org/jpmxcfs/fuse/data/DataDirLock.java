@@ -14,24 +14,24 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.MountPoints;
-import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.UserException;
 
 /**
  * Keeps a data directory to one process. It locks the file that pmxcfs locks, and {@link
  * DataDirectory#ownLockFile}. Other users can open neither. The kernel releases both locks when the
- * process dies. Another file notes the process and its mount point.
+ * process dies. {@link ChronicleJournal} takes the same locks for a program that opens the node's
+ * journal. Another file notes the process and its mount point.
  *
  * <p>It also locks the directory if that is free: earlier versions and other users look there. Any
  * user can hold that lock, so it never refuses a start by itself.
@@ -44,7 +44,7 @@ public final class DataDirLock implements AutoCloseable {
     private String note = ProcessHandle.current().pid() + "\n"; // guarded by this
     private volatile boolean isNotePending; // the disk was too full for it
 
-    private record Held(FileIdentity file, int descriptor) {}
+    private record Held(FileIdentity file, Flock lock) {}
 
     /** Another process uses the data directory. */
     static final class InUseException extends UserException {
@@ -81,7 +81,7 @@ public final class DataDirLock implements AutoCloseable {
                 data.path(),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
         if (!isHeld(data.path())) {
-            OptionalInt directory = Libc.lockOrFail(data.path().toString());
+            Optional<Flock> directory = Flock.tryTake(data.path());
             if (directory.isEmpty() && isDeletedLockFileOpen(data)) {
                 throw inUse(data, data.path());
             }
@@ -97,17 +97,17 @@ public final class DataDirLock implements AutoCloseable {
             lock(data.ownLockFile());
         } catch (IOException e) {
             SystemError.requireDiskFull(e); // one lock is enough to serve
-            replace(data.ownLockFile(), OptionalInt.empty());
+            replace(data.ownLockFile(), Optional.empty());
         }
     }
 
     private void lock(Path file) throws IOException {
         if (!isHeld(file)) {
-            OptionalInt descriptor = Libc.lockPrivate(file);
-            if (descriptor.isEmpty()) {
+            Optional<Flock> lock = Flock.tryTakePrivate(file);
+            if (lock.isEmpty()) {
                 throw inUse(data, file);
             }
-            replace(file, descriptor);
+            replace(file, lock);
         }
     }
 
@@ -115,13 +115,13 @@ public final class DataDirLock implements AutoCloseable {
         return held.containsKey(path) && held.get(path).file.isInPlace();
     }
 
-    private void replace(Path path, OptionalInt descriptor) {
+    private void replace(Path path, Optional<Flock> lock) {
         Held before =
-                descriptor.isPresent()
-                        ? held.put(path, new Held(FileIdentity.of(path), descriptor.getAsInt()))
+                lock.isPresent()
+                        ? held.put(path, new Held(FileIdentity.of(path), lock.get()))
                         : held.remove(path);
         if (before != null) {
-            Libc.close(before.descriptor);
+            before.lock.close();
         }
     }
 
@@ -215,8 +215,8 @@ public final class DataDirLock implements AutoCloseable {
 
     private static boolean isLocked(Path path) {
         try {
-            OptionalInt lock = Libc.lockOrFail(path.toString());
-            lock.ifPresent(Libc::close);
+            Optional<Flock> lock = Flock.tryTake(path);
+            lock.ifPresent(Flock::close);
             return lock.isEmpty();
         } catch (IOException cannotBeOpened) {
             // Nobody holds it on a read-only file system. An ordinary user cannot tell.
@@ -329,7 +329,7 @@ public final class DataDirLock implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        held.values().forEach(one -> Libc.close(one.descriptor));
+        held.values().forEach(one -> one.lock.close());
     }
 
     private static UserException inUse(DataDirectory data, Path locked) {

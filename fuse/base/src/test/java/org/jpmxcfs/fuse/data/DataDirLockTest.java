@@ -9,8 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
 import java.util.Set;
-import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalConfig;
+import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,7 +142,7 @@ class DataDirLockTest {
     void shouldIgnoreALockOnTheDirectory() throws Exception {
         // given
         DataDirectory data = new DataDirectory(dir);
-        int other = Libc.lockOrFail(dir.toString()).orElseThrow();
+        Flock other = Flock.tryTake(dir).orElseThrow();
         assertFalse(DataDirLock.isTaken(data));
 
         // when
@@ -151,20 +154,20 @@ class DataDirLockTest {
             Files.delete(data.lockFile());
             assertThrows(UserException.class, this::take);
         }
-        int pmxcfs = Libc.lockPrivate(data.lockFile()).orElseThrow();
+        Flock pmxcfs = Flock.tryTakePrivate(data.lockFile()).orElseThrow();
         assertTrue(DataDirLock.isTakenByPmxcfs(data));
-        Libc.close(pmxcfs);
-        Libc.close(other);
+        pmxcfs.close();
+        other.close();
     }
 
     @Test
     void shouldBeTakenAlsoForAUserWhoCannotOpenTheLockOfPmxcfs() throws Exception {
         DataDirectory data = new DataDirectory(dir);
-        int pmxcfs = Libc.lockPrivate(data.lockFile()).orElseThrow();
+        Flock pmxcfs = Flock.tryTakePrivate(data.lockFile()).orElseThrow();
 
         Files.setPosixFilePermissions(data.lockFile(), Set.of());
         boolean isTaken = DataDirLock.isTaken(data);
-        Libc.close(pmxcfs);
+        pmxcfs.close();
 
         assertTrue(isTaken);
     }
@@ -193,14 +196,32 @@ class DataDirLockTest {
         // given
         DataDirectory data = new DataDirectory(dir);
         Files.writeString(data.holder(), "999999999\n/etc/pve\n");
-        int other = Libc.lockPrivate(data.ownLockFile()).orElseThrow();
+        Flock other = Flock.tryTakePrivate(data.ownLockFile()).orElseThrow();
 
         // when
         String text = assertThrows(UserException.class, this::take).getMessage();
-        Libc.close(other);
+        other.close();
 
         // then
         assertTrue(text.contains("which has locked " + data.ownLockFile()), text);
+    }
+
+    /** A start repairs the journal before it opens it. */
+    @Test
+    void shouldBeRefusedWhileAProgramWritesTheJournal() throws Exception {
+        // given
+        take().close();
+        JournalConfig config = JournalConfig.of(new DataDirectory(dir).journal(), "boot");
+
+        // when
+        ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system());
+
+        // then
+        try (journal) {
+            assertThrows(DataDirLock.InUseException.class, this::take);
+            assertEquals(1, flock());
+        }
+        take().close();
     }
 
     private boolean isLocked() throws IOException {

@@ -18,12 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,17 +52,14 @@ class FamiliarIT {
         // when: the next one does not get as far as mounting
         CommandRun refused;
         // The lock lasts until the last thread of the killed process has closed its files.
-        String lockFile = daemon.data(".pmxcfs.lockfile").toString();
-        int lock =
-                Polling.until(
-                                CommandRun.LIMIT,
-                                () -> Libc.lockOrFail(lockFile),
-                                OptionalInt::isPresent)
+        Path lockFile = daemon.data(".pmxcfs.lockfile");
+        Flock lock =
+                Polling.until(CommandRun.LIMIT, () -> Flock.tryTake(lockFile), Optional::isPresent)
                         .orElseThrow();
         try {
             refused = daemon.tryStart();
         } finally {
-            Libc.close(lock);
+            lock.close();
         }
 
         // then: clients get an error, and find no directory without files

@@ -17,7 +17,7 @@ import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
-import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.Guest;
 import org.junit.jupiter.api.Tag;
@@ -116,14 +116,14 @@ class ReplacedTreeTest {
         Path aside = nodeWithGuest("killed/before-join.2026-01-01T000000Z").path();
         note(data, aside);
         Path lock = Files.createFile(aside.resolve(".pmxcfs.lockfile"));
-        int descriptor = Libc.lockOrFail(lock.toString()).orElseThrow();
+        Flock held = Flock.tryTake(lock).orElseThrow();
 
         // when
         UserException refused = assertThrows(UserException.class, () -> guests(data));
 
         // then
         assertTrue(refused.getMessage().contains("jpmxcfs umount"), refused::toString);
-        Libc.close(descriptor);
+        held.close();
         assertEquals(List.of(101L), guests(data));
     }
 

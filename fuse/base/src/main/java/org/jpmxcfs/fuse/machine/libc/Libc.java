@@ -1,11 +1,7 @@
 package org.jpmxcfs.fuse.machine.libc;
 
 import com.kenai.jffi.Library;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessMode;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +16,6 @@ import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 import jnr.ffi.Runtime;
 import jnr.ffi.types.ssize_t;
-import org.jpmxcfs.log.util.FileTree;
 
 /** Functions of the C library. Any thread may call them. */
 public final class Libc {
@@ -35,12 +30,9 @@ public final class Libc {
     private static final int MNT_DETACH = 2;
     static final int AT_FDCWD = -100;
     private static final int RENAME_EXCHANGE = 2;
-    private static final int O_RDONLY = 0;
     private static final int O_RDWR = 2;
-    private static final int O_CLOEXEC = 02000000;
     private static final int F_SETFD = 2;
     private static final int FD_CLOEXEC = 1;
-    private static final int LOCK_EX_NONBLOCKING = 2 | 4;
     private static final int AF_UNIX = 1;
     private static final int SOCK_DGRAM = 2;
     private static final int SOCK_DGRAM_CLOEXEC = SOCK_DGRAM | 02000000;
@@ -84,8 +76,6 @@ public final class Libc {
         int open(String path, int flags);
 
         int fcntl(int descriptor, int command, int argument);
-
-        int flock(int descriptor, int operation);
 
         int dup2(int from, int to);
 
@@ -357,41 +347,6 @@ public final class Libc {
     public static void ignoreTerminalSignals() {
         FUNCTIONS.signal(SIGHUP, Pointer.wrap(RUNTIME, SIG_IGN));
         FUNCTIONS.signal(SIGINT, Pointer.wrap(RUNTIME, SIG_IGN));
-    }
-
-    /**
-     * Locks a file or directory by flock(2) without waiting. The JDK locks by fcntl(2), which
-     * programs that use flock(2) do not see. Returns the descriptor that holds the lock; empty if
-     * another process has it.
-     */
-    public static OptionalInt lockOrFail(String file) throws IOException {
-        int access = Files.isDirectory(Path.of(file)) ? O_RDONLY : O_RDWR; // NFS needs a writer
-        int descriptor = FUNCTIONS.open(file, access | O_CLOEXEC);
-        if (descriptor >= 0 && FUNCTIONS.flock(descriptor, LOCK_EX_NONBLOCKING) == 0) {
-            return OptionalInt.of(descriptor);
-        }
-        int error = RUNTIME.getLastError();
-        if (descriptor >= 0) {
-            FUNCTIONS.close(descriptor);
-        }
-        if (error != Errno.EWOULDBLOCK.intValue()) {
-            throw new IOException(file + " cannot be locked: " + Errno.valueOf(error));
-        }
-        return OptionalInt.empty();
-    }
-
-    /**
-     * As {@link #lockOrFail}, for a lock file that is created if it is missing. Only its owner can
-     * open it, because any user who can open a file or directory can also hold its lock.
-     */
-    public static OptionalInt lockPrivate(Path file) throws IOException {
-        try {
-            Files.createFile(file, FileTree.OWNER_FILE);
-        } catch (FileAlreadyExistsException e) {
-            // It remains after its holder has ended.
-        }
-        file.getFileSystem().provider().checkAccess(file, AccessMode.WRITE); // says why it fails
-        return lockOrFail(file.toString());
     }
 
     /** Lets no program inherit a descriptor that this process has inherited. */

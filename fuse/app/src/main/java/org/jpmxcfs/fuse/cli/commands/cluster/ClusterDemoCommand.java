@@ -23,12 +23,12 @@ import org.jpmxcfs.fuse.machine.MountAccess;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.fuse.machine.ShellWord;
-import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.RaftStatus;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -103,8 +103,8 @@ final class ClusterDemoCommand extends PrintingCommand {
             requireSuitable(demo);
             create(demo);
         }
-        int lock =
-                Libc.lockPrivate(demo.runDir().resolve("command.lock"))
+        Flock lock =
+                Flock.tryTakePrivate(demo.runDir().resolve("command.lock"))
                         .orElseThrow(
                                 () ->
                                         new UserException(
@@ -121,7 +121,7 @@ final class ClusterDemoCommand extends PrintingCommand {
                 start(demo, cluster);
             }
         } finally {
-            Libc.close(lock);
+            lock.close();
         }
     }
 

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Handover;
@@ -15,10 +14,10 @@ import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
-import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
+import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -47,7 +46,7 @@ public final class NodeSwitch implements AutoCloseable {
     private final ServiceUnit service;
     private final ServiceUnit observer;
     private final SwitchSteps steps;
-    private final OptionalInt lock;
+    private final Optional<Flock> lock;
 
     /** Works on the system with this root directory; {@code notices} receives warnings. */
     public NodeSwitch(Path root, Consumer<String> notices) throws IOException {
@@ -56,15 +55,15 @@ public final class NodeSwitch implements AutoCloseable {
         service = new ServiceUnit(root, ServiceUnit.NAME);
         observer = new ServiceUnit(root, ServiceUnit.OBSERVER);
         steps = new SwitchSteps(root, notices);
-        lock = systemctl.isRunning() ? OptionalInt.of(lock()) : OptionalInt.empty();
+        lock = systemctl.isRunning() ? Optional.of(lock()) : Optional.empty();
     }
 
-    private static int lock() throws IOException {
+    private static Flock lock() throws IOException {
         if (!Files.isWritable(LOCK.getParent().getParent())) {
             throw new UserException("only root may change the services; run it as root");
         }
         Files.createDirectories(LOCK.getParent());
-        return Libc.lockPrivate(LOCK)
+        return Flock.tryTakePrivate(LOCK)
                 .orElseThrow(
                         () ->
                                 new UserException(
@@ -73,7 +72,7 @@ public final class NodeSwitch implements AutoCloseable {
 
     @Override
     public void close() {
-        lock.ifPresent(Libc::close);
+        lock.ifPresent(Flock::close);
     }
 
     private Server server() throws IOException {

@@ -1,0 +1,85 @@
+package org.jpmxcfs.log.util;
+
+import java.io.IOException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import jnr.ffi.LibraryLoader;
+
+/**
+ * An exclusive lock on a file or directory, by flock(2). It ends when it is closed, or with its
+ * process.
+ *
+ * <p>The JDK locks by fcntl(2), which pmxcfs does not see. Such a lock also admits the process that
+ * holds it, and ends when that process closes any descriptor of the file.
+ */
+public final class Flock implements AutoCloseable {
+    private static final int O_RDONLY = 0;
+    private static final int O_RDWR = 2;
+    private static final int O_CLOEXEC = 02000000;
+    private static final int LOCK_EX_NONBLOCKING = 2 | 4;
+    private static final int LOCK_UN = 8;
+    private static final int EWOULDBLOCK = 11;
+
+    /** The functions of the C library; public for jnr-ffi. */
+    public interface Calls {
+        int open(String path, int flags);
+
+        int flock(int descriptor, int operation);
+
+        int close(int descriptor);
+
+        String strerror(int error);
+    }
+
+    private static final Calls CALLS = LibraryLoader.create(Calls.class).load("libc.so.6");
+
+    private final int descriptor;
+    private boolean isReleased; // guarded by this
+
+    private Flock(int descriptor) {
+        this.descriptor = descriptor;
+    }
+
+    /** Takes the lock without waiting; empty if it is held, also by this process. */
+    public static Optional<Flock> tryTake(Path path) throws IOException {
+        int access = Files.isDirectory(path) ? O_RDONLY : O_RDWR; // NFS needs a writer
+        int descriptor = CALLS.open(path.toString(), access | O_CLOEXEC);
+        if (descriptor >= 0 && CALLS.flock(descriptor, LOCK_EX_NONBLOCKING) == 0) {
+            return Optional.of(new Flock(descriptor));
+        }
+        int error = jnr.ffi.Runtime.getRuntime(CALLS).getLastError();
+        if (descriptor >= 0) {
+            CALLS.close(descriptor);
+        }
+        if (error != EWOULDBLOCK) {
+            throw new IOException(path + " cannot be locked: " + CALLS.strerror(error));
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * As {@link #tryTake}, for a lock file that is created if it is missing. Only its owner can
+     * open it, because any user who can open a file or directory can also hold its lock.
+     */
+    public static Optional<Flock> tryTakePrivate(Path file) throws IOException {
+        try {
+            Files.createFile(file, FileTree.OWNER_FILE);
+        } catch (FileAlreadyExistsException e) {
+            // It remains after its holder has ended.
+        }
+        file.getFileSystem().provider().checkAccess(file, AccessMode.WRITE); // says why it fails
+        return tryTake(file);
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!isReleased) {
+            isReleased = true;
+            CALLS.flock(descriptor, LOCK_UN); // a child that is being started shares the descriptor
+            CALLS.close(descriptor);
+        }
+    }
+}
