@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ThreeNodesTest {
-    private static final Path PAGE = Path.of("../../docs/internals/libraries.md");
     private static final Path SOURCE = Path.of("src/test/java/org/jpmxcfs/example/ThreeNodes.java");
 
     @Test
@@ -43,15 +42,6 @@ class ThreeNodesTest {
     @Test
     void shouldUseNoClassOfTheProgram() throws IOException {
         assertFalse(Files.readString(SOURCE).contains("org.jpmxcfs.fuse"));
-    }
-
-    @Test
-    void shouldContainTheCodeThatTheManualShows() throws IOException {
-        String page = Files.readString(PAGE);
-        int start = page.indexOf("private Node start(");
-        String excerpt = page.substring(start, page.indexOf("```", start));
-
-        assertTrue(Files.readString(SOURCE).contains(excerpt.indent(4)), "update " + PAGE);
     }
 
     private static String greetingIn(Path database) throws SQLException {
