@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.audit.AuditTrail;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
+import org.jpmxcfs.fuse.cluster.membership.MemberCopy;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -32,6 +33,7 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.past.ChangeBounds;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
@@ -132,6 +134,11 @@ final class NodeStorage extends NodePart {
             StoppedNode.continueJournal(config.data());
         } else {
             member = StoredMember.of(config.data(), config.nodeName());
+            // A local user can take the port, which must not keep a service from starting.
+            boolean isService = config.machine().access().isOwn() || ServiceNotice.isAwaited();
+            if (member.isPresent() && !isService) {
+                MemberCopy.refuse(member.get(), config.data(), DataDirectory.OF_SYSTEM);
+            }
         }
         // An observer that begins has the database of pmxcfs, and no journal yet.
         boolean isExpected =
