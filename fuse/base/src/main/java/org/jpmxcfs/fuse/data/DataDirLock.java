@@ -63,6 +63,7 @@ public final class DataDirLock implements AutoCloseable {
     public static DataDirLock take(DataDirectory data) throws UserException {
         DataDirLock taken = new DataDirLock(data);
         try {
+            data.requireOutsideOtherNodes();
             if (isNoteLocked(data)) {
                 throw inUse(data, data.holder());
             }

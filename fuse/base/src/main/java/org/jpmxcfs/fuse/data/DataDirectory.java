@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +11,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.archive.ArchiveFiles;
 import org.jpmxcfs.fuse.machine.DaemonUser;
+import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.JournalFiles;
+import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 
 /** The directory where a node keeps its state: the one place that knows the names of its files. */
@@ -33,6 +37,42 @@ public record DataDirectory(Path path) {
     public static DataDirectory usual() {
         DataDirectory own = of(DaemonUser.CURRENT);
         return Files.isDirectory(own.path) ? own : OF_SYSTEM;
+    }
+
+    /**
+     * Refuses a new data directory inside that of another node, which would move, delete or reject
+     * it. One that holds a tree is accepted, such as {@code before-join.DATE}, and so are the
+     * default ones.
+     */
+    void requireOutsideOtherNodes() throws IOException {
+        if (hasTree() || List.of(OF_SYSTEM, OBSERVED, of(DaemonUser.CURRENT)).contains(this)) {
+            return;
+        }
+        Optional<DataDirectory> outer = around(path);
+        if (outer.isPresent()) {
+            throw new UserException(
+                    "%s is inside the data directory %s of another node; choose a --data-dir outside it"
+                            .formatted(path, outer.get()));
+        }
+    }
+
+    /** The data directory of a node that a path lies below. The path need not exist. */
+    public static Optional<DataDirectory> around(Path place) throws IOException {
+        Path real = MountPoints.withoutLinks(place.toAbsolutePath());
+        for (Path above = real.getParent(); above != null; above = above.getParent()) {
+            DataDirectory outer = new DataDirectory(above);
+            // In a directory such as /tmp, any user can create these files.
+            if (Files.exists(outer.lockFile())
+                    && outer.hasTree()
+                    && !Files.getPosixFilePermissions(above).contains(OTHERS_WRITE)) {
+                return Optional.of(outer);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasTree() {
+        return Stream.of(database(), journal(), cluster()).anyMatch(Files::exists);
     }
 
     /** The database: a view of the journal, as the original has it. */

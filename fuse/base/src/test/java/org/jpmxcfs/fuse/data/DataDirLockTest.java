@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.data;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,10 +14,13 @@ import java.time.InstantSource;
 import java.util.Set;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
+import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataDirLockTest {
     @TempDir Path dir;
@@ -222,6 +226,53 @@ class DataDirLockTest {
             assertEquals(1, flock());
         }
         take().close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data/journal", "data/new/deeper", "link/new"})
+    void shouldRefuseANewDirectoryInsideThatOfAnotherNode(String place) throws Exception {
+        // given
+        DataDirectory outer = nodeIn(dir.resolve("data"));
+        Files.createSymbolicLink(dir.resolve("link"), outer.journal());
+        DataDirectory inner = new DataDirectory(dir.resolve(place));
+
+        // when
+        String text = assertThrows(UserException.class, () -> DataDirLock.take(inner)).getMessage();
+
+        // then
+        assertTrue(text.contains("is inside the data directory " + outer), text);
+        assertTrue(FileTree.isEmpty(inner.path()));
+    }
+
+    @Test
+    void shouldAcceptATreeThatIsAlreadyInsideAnotherNode() throws Exception {
+        DataDirectory kept = new DataDirectory(nodeIn(dir).path().resolve("before-join"));
+        Files.createDirectory(kept.path());
+        Files.createFile(kept.database());
+
+        assertDoesNotThrow(() -> DataDirLock.take(kept).close());
+    }
+
+    @Test
+    void shouldAcceptANewDirectoryBesideACopyOfADatabase() throws Exception {
+        Files.createFile(dir.resolve("config.db"));
+
+        assertDoesNotThrow(() -> nodeIn(dir.resolve("new")));
+    }
+
+    @Test
+    void shouldAcceptANewDirectoryWhereAnyUserCanImitateANode() throws Exception {
+        nodeIn(dir);
+        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
+
+        assertDoesNotThrow(() -> nodeIn(dir.resolve("new")));
+    }
+
+    private static DataDirectory nodeIn(Path place) throws IOException {
+        DataDirectory data = new DataDirectory(place);
+        DataDirLock.take(data).close();
+        Files.createDirectory(data.journal());
+        return data;
     }
 
     private boolean isLocked() throws IOException {

@@ -176,6 +176,7 @@ final class ClusterDemoCommand extends PrintingCommand {
         }
         if (path.startsWith(NodeConfig.Mount.POINT_OF_SYSTEM)
                 || path.startsWith(DataDirectory.OF_SYSTEM.path())
+                || DataDirectory.around(demo.data()).isPresent()
                 || MountPoints.above(path).filter(MountPoints::isOurs).isPresent()) {
             throw refusal(path, "is in the mount or the data directory of a node");
         }
