@@ -114,12 +114,11 @@ class ClusterCommandTest {
 
     /** As docs/emergency.md says of a cluster of which only the witness is left. */
     @Test
-    void shouldBeginAgainWithTheTreeOfTheOnlyMemberThatIsLeft() throws Exception {
+    void shouldBeginAgainWithTheTreeOfTheOnlyMemberThatIsLeft(@TempDir Path fresh) throws Exception {
         // given
         create("home");
         write("nodes/node1/qemu-server/100.conf", "cores: 1");
         Path file = dir.resolve("exported.db");
-        Path fresh = Files.createDirectory(dir.resolve("fresh"));
         String data = "--data-dir=" + fresh;
 
         // when
