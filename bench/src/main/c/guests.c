@@ -5,11 +5,14 @@
  *   guests cache MIB FILE    reads a sparse file of this size through the page cache, again and again
  *   guests processors        runs eight busy processes for each processor
  *   guests fragments         leaves half of the available memory free, but no huge page of it
+ *   guests backup FILE       appends to a file through the page cache
+ *   guests restore FILE      overwrites a file of 1 GiB with direct writes, several at once
  */
 #define _GNU_SOURCE
 #include <err.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +22,8 @@
 #include <unistd.h>
 
 enum { PROCESSES_FOR_EACH = 8, REST_MICROS = 500000, RUN_PAGES = 4, PIN_EVERY_PAGES = 128, PIPE_BYTES = 1 << 20 };
+enum { BLOCK_BYTES = 512 << 10, RESTORED_BLOCKS = 2048, RESTORE_WRITERS = 8 };
+enum { FILLER = 0xB7 }; /* SlowDiskServer knows the blocks of a load by it */
 
 static const size_t HUGE_PAGE_BYTES = 2 << 20;
 static const size_t RESERVE_BYTES = 1 << 30; /* for the other processes, while all the rest is taken */
@@ -50,27 +55,60 @@ static void use_memory(size_t bytes) {
     for (announce();; usleep(REST_MICROS)) write_each(start, bytes, page_bytes);
 }
 
+/* The file has no name, so it ends with the load. */
+static int create_file(const char *path, int flags) {
+    int file = open(path, O_RDWR | O_CREAT | flags, 0600);
+    if (file < 0 || unlink(path) != 0) err(1, "%s", path);
+    return file;
+}
+
 static void use_cache(size_t bytes, const char *path) {
-    int file = open(path, O_RDWR | O_CREAT, 0600);
-    if (file < 0 || unlink(path) != 0 || ftruncate(file, (off_t)bytes) != 0) err(1, "%s", path);
+    int file = create_file(path, 0);
+    if (ftruncate(file, (off_t)bytes) != 0) err(1, "%s", path);
     volatile char *start = map(bytes, PROT_READ, MAP_SHARED, file);
     for (announce();; usleep(REST_MICROS)) {
         for (size_t at = 0; at < bytes; at += page_bytes) (void)start[at];
     }
 }
 
+/* Returns true in the child, which ends with its parent. */
+static bool fork_child(void) {
+    pid_t parent = getpid(), child = fork();
+    if (child < 0) err(1, "fork");
+    if (child > 0) return false;
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (getppid() != parent) exit(0);
+    return true;
+}
+
 static void use_processors(void) {
     long count = PROCESSES_FOR_EACH * sysconf(_SC_NPROCESSORS_ONLN);
-    pid_t parent = getpid();
     for (long i = 0; i < count; i++) {
-        pid_t child = fork();
-        if (child < 0) err(1, "fork");
-        if (child == 0) {
-            prctl(PR_SET_PDEATHSIG, SIGKILL);
-            if (getppid() != parent) exit(0);
+        if (fork_child()) {
             for (;;) continue;
         }
     }
+}
+
+static void write_block(int file, off_t number) {
+    static char *block;
+    if (block == NULL) block = memset(map_memory(BLOCK_BYTES, MADV_NOHUGEPAGE), FILLER, BLOCK_BYTES);
+    if (pwrite(file, block, BLOCK_BYTES, number * BLOCK_BYTES) < 0) err(1, "write");
+}
+
+static void back_up(const char *path) {
+    int file = create_file(path, 0);
+    announce();
+    for (off_t number = 0;; number++) write_block(file, number);
+}
+
+static void restore(const char *path) {
+    int file = create_file(path, O_DIRECT);
+    if (fallocate(file, 0, 0, (off_t)RESTORED_BLOCKS * BLOCK_BYTES) != 0) err(1, "%s", path);
+    int writer = RESTORE_WRITERS - 1;
+    while (writer > 0 && !fork_child()) writer--;
+    if (writer == 0) announce();
+    for (off_t number = writer;; number += RESTORE_WRITERS) write_block(file, number % RESTORED_BLOCKS);
 }
 
 static size_t available_bytes(void) {
@@ -119,8 +157,12 @@ int main(int count, char **words) {
         use_processors();
     } else if (count == 2 && strcmp(words[1], "fragments") == 0) {
         fragment_memory();
+    } else if (count == 3 && strcmp(words[1], "backup") == 0) {
+        back_up(words[2]);
+    } else if (count == 3 && strcmp(words[1], "restore") == 0) {
+        restore(words[2]);
     } else {
-        errx(2, "usage: guests memory MIB | cache MIB FILE | processors | fragments");
+        errx(2, "usage: guests memory MIB | cache MIB FILE | processors | fragments | backup FILE | restore FILE");
     }
     announce();
     pause();

@@ -3,6 +3,7 @@ package org.jpmxcfs.bench.disturbance;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -73,7 +74,8 @@ final class Attempts {
         if (node.interruptions() != interruptions) {
             return refusal.isEmpty();
         }
-        node.noteCall(tookMillis);
+        node.calls().noteCall(name, tookMillis);
+        refusal.ifPresent(reason -> node.calls().noteRefusal(name, reason));
         if (failures > 0) {
             String late = "waited " + limitMillis / 1_000 + " s or more";
             seen.failed(node, name + ": " + refusal.orElse(late), failures);
@@ -81,6 +83,16 @@ final class Attempts {
             seen.waitedMillis.add(tookMillis);
         }
         return refusal.isEmpty();
+    }
+
+    /** A client that runs an activity, with a pause of this length, until {@link #stop}. */
+    Callable<Void> every(long millis, DisturbedNode node, String name, Activity activity) {
+        return () -> {
+            do {
+                run(node, name, millis, activity);
+            } while (pause(millis));
+            return null;
+        };
     }
 
     /** Waits between two attempts. False if the client must end. */

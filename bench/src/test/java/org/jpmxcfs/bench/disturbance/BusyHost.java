@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.machine.ShellWord;
-import org.jpmxcfs.fuse.testing.Checkout;
 import org.jpmxcfs.fuse.testing.CommandRun;
 
 /**
@@ -26,15 +25,22 @@ final class BusyHost {
         FRAGMENTS,
         /** They keep all processors of the machine busy. */
         PROCESSORS,
-        /** All of these at once. */
-        ALL;
+        /** All of the above at once. */
+        ALL,
+        /** A backup fills the queue of a {@link BusyDisk} through the page cache. */
+        BACKUP,
+        /** A restore fills that queue with direct writes. */
+        RESTORE;
 
-        boolean includes(Load other) {
+        boolean isOfDisk() {
+            return this == BACKUP || this == RESTORE;
+        }
+
+        private boolean includes(Load other) {
             return this == other || this == ALL;
         }
     }
 
-    private static final Path GUESTS = Checkout.FUSE.resolveSibling("bench/target/guests");
     private static final int HOST_MIB = 900;
     private static final String GUESTS_MIB = "1000";
     private static final int READS_PER_SECOND = 200;
@@ -59,7 +65,7 @@ final class BusyHost {
     private final HostGroups groups;
     private final Path directory;
     private final Path swap;
-    private final List<Process> guests = new ArrayList<>();
+    private final GuestProcesses guests = new GuestProcesses();
     private boolean hasSwap;
 
     /** Restarts a running node on such a host. The name must be unique within this run. */
@@ -68,7 +74,7 @@ final class BusyHost {
         this.disks = disks;
         String uniqueName = MachineChanges.runName() + "." + name;
         groups = HostGroups.create(uniqueName);
-        directory = GUESTS.resolveSibling(uniqueName); // the temporary directory may be in memory
+        directory = GuestProcesses.PROGRAM.resolveSibling(uniqueName); // TMPDIR may be in memory
         swap = directory.resolve("swap");
         MachineChanges.undoBy("rm -r " + ShellWord.of(directory));
         MachineChanges.undoBy("swapoff " + ShellWord.of(swap));
@@ -141,10 +147,8 @@ final class BusyHost {
 
     /** Ends the load; fails if it has not lasted until now. */
     void end() throws IOException {
-        boolean hasLasted = guests.stream().allMatch(Process::isAlive);
-        guests.forEach(Process::destroyForcibly);
-        guests.forEach(guest -> guest.onExit().join());
-        guests.clear();
+        guests.kill();
+        guests.awaitEnd();
         groups.limitMemory(HostGroups.UNLIMITED);
         groups.limitReads(HostGroups.UNLIMITED);
         disks.setFlushMillis(node.number(), 0);
@@ -152,9 +156,6 @@ final class BusyHost {
             CommandRun.of("swapoff", swap.toString()).requireSuccess();
             Files.delete(swap);
             hasSwap = false;
-        }
-        if (!hasLasted) {
-            throw new IOException("a guest has ended early; 'dmesg' says if it was killed");
         }
     }
 
@@ -165,14 +166,6 @@ final class BusyHost {
     }
 
     private void startGuest(List<Path> inGroups, String... arguments) throws IOException {
-        List<String> command = joining(inGroups);
-        command.add(GUESTS.toString());
-        command.addAll(List.of(arguments));
-        Process guest =
-                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        guests.add(guest);
-        if (guest.getInputStream().read() < 0) {
-            throw new IOException("the load '" + arguments[0] + "' did not begin");
-        }
+        guests.start(joining(inGroups), arguments);
     }
 }

@@ -1,7 +1,5 @@
 package org.jpmxcfs.bench.disturbance;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,11 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import org.jpmxcfs.bench.disturbance.DisturbedCluster.Engine;
 import org.jpmxcfs.bench.mount.ProcessUsage;
-import org.jpmxcfs.fuse.status.NodeStatus;
-import org.jpmxcfs.fuse.status.RaftStatus;
-import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.fuse.testing.Until;
 
 /**
  * Puts the loads of a {@link BusyHost} on one node of three. The clusters run in turns, since a
@@ -26,28 +21,7 @@ final class BusyHostComparison {
             "load | on | longest call there | elsewhere | failed calls | elections |"
                     + " watchdogs expired | resident";
 
-    private static final int NODE_COUNT = 3;
     private static final long CALL_MILLIS_MAX = 1_000;
-
-    /** The node under load; pmxcfs comes first, since the others are compared with it. */
-    enum Target {
-        PMXCFS,
-        LEADER,
-        FOLLOWER,
-        COROSYNC;
-
-        boolean isOfRaft() {
-            return this == LEADER || this == FOLLOWER;
-        }
-
-        DisturbedCluster startCluster() throws Exception {
-            return switch (this) {
-                case PMXCFS -> DisturbedCluster.ofPmxcfs(NODE_COUNT);
-                case LEADER, FOLLOWER -> DisturbedCluster.ofRaft(NODE_COUNT);
-                case COROSYNC -> DisturbedCluster.ofCorosync(NODE_COUNT);
-            };
-        }
-    }
 
     /**
      * The outcome of one load.
@@ -92,7 +66,7 @@ final class BusyHostComparison {
                                     longestMillis,
                                     longestElsewhereMillis,
                                     report.failedCalls(),
-                                    target.isOfRaft() ? elections : "",
+                                    target.engine == Engine.RAFT ? elections : "",
                                     report.expiredWatchdogs(),
                                     residentMib)
                             .toLowerCase(Locale.ROOT)
@@ -122,15 +96,15 @@ final class BusyHostComparison {
 
     /** Runs the loads on a new cluster. Only results of pmxcfs that exist by now are compared. */
     void run(Target target, List<BusyHost.Load> loads) throws Exception {
-        System.err.println("disturbances: starting " + NODE_COUNT + " nodes");
-        try (DisturbedCluster cluster = target.startCluster()) {
+        System.err.println("disturbances: starting " + Target.NODE_COUNT + " nodes");
+        try (DisturbedCluster cluster = DisturbedCluster.of(target.engine, Target.NODE_COUNT)) {
             Map<DisturbedNode, BusyHost> hosts = new HashMap<>();
             for (DisturbedNode node : cluster.nodes()) { // any of them may become the leader
                 String name = target + "." + node.number();
                 hosts.put(node, new BusyHost(name, node, cluster.disks()));
             }
             for (BusyHost.Load load : loads) {
-                DisturbedNode node = choose(cluster, target);
+                DisturbedNode node = target.choose(cluster);
                 Result result = measure(cluster, node, hosts.get(node), target, load);
                 add(result);
                 if (!result.report().hasRecovered()) {
@@ -147,29 +121,30 @@ final class BusyHostComparison {
             Target target,
             BusyHost.Load load)
             throws Exception {
-        long term = target.isOfRaft() ? raftOf(node).term() : 0;
+        long term = target.termOf(List.of(node));
+        cluster.nodes().forEach(DisturbedNode::forgetCalls);
         long[] residentMib = new long[1];
         ClientReport report =
                 new DisturbedRun(cluster, threads)
                         .during(
-                                () -> {
+                                seen -> {
                                     host.begin(load);
                                     Thread.sleep(length.toMillis());
                                     residentMib[0] =
                                             ProcessUsage.residentMebibytes(
                                                     node.processes().get(0).pid());
                                     host.end();
-                                    return null;
                                 });
         return new Result(
                 load,
                 target,
-                node.takeLongestCallMillis(),
+                node.calls().longestMillis(),
                 cluster.nodes().stream()
-                        .mapToLong(DisturbedNode::takeLongestCallMillis)
+                        .filter(other -> other != node)
+                        .mapToLong(other -> other.calls().longestMillis())
                         .max()
                         .orElseThrow(),
-                target.isOfRaft() ? raftOf(node).term() - term : 0,
+                target.termOf(List.of(node)) - term,
                 residentMib[0],
                 report);
     }
@@ -187,24 +162,5 @@ final class BusyHostComparison {
             hasShortfall |= !shortfalls.isEmpty();
         }
         results.add(result);
-    }
-
-    private static DisturbedNode choose(DisturbedCluster cluster, Target target)
-            throws IOException {
-        for (DisturbedNode node : cluster.nodes()) {
-            Until.holds("a change is taken", () -> DisturbedRun.takesChange(node.path("barrier")));
-        }
-        for (DisturbedNode node : cluster.nodes()) {
-            if (!target.isOfRaft()
-                    || raftOf(node).role().equals("leader") == (target == Target.LEADER)) {
-                return node;
-            }
-        }
-        throw new IOException("the cluster has no leader");
-    }
-
-    private static RaftStatus raftOf(DisturbedNode node) throws IOException {
-        byte[] status = Files.readAllBytes(node.path(".jpmxcfs"));
-        return (RaftStatus) StatusJson.read(status, NodeStatus.class).order().cluster();
     }
 }

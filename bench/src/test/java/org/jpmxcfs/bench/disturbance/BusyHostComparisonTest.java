@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.bench.disturbance.BusyHost.Load;
 import org.jpmxcfs.bench.disturbance.BusyHostComparison.Result;
-import org.jpmxcfs.bench.disturbance.BusyHostComparison.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -22,7 +22,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.jpmxcfs.bench.disturbance.BusyHostComparison.Target;
+import org.jpmxcfs.bench.disturbance.DisturbedCluster.Engine;
+import org.jpmxcfs.bench.disturbance.Target.Placement;
+import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.corosync.PeerDaemon;
 import org.jpmxcfs.fuse.testing.Checkout;
@@ -43,7 +45,7 @@ import picocli.CommandLine.Option;
             "Each fourth seed has five nodes and loses two of them, for about 90 s.",
             "JPMXCFS_PEER names the program of pmxcfs, whose nodes get the same sequences.",
             "With --operator, a seed is three changes of the members or accidents, without pmxcfs.",
-            "With --guests, one node of three is a busy hypervisor, and there are no seeds.",
+            "With --guests, three nodes run on busy hypervisors, and there are no seeds.",
             "The exit status is 1 if a guarantee was broken, or if pmxcfs did better."
         },
         mixinStandardHelpOptions = true,
@@ -53,7 +55,8 @@ import picocli.CommandLine.Option;
             "  JPMXCFS_PEER=/usr/bin/pmxcfs bench/run disturbances --seeds=100",
             "  bench/run disturbances --seed=17 --only=3,4 --json",
             "  bench/run disturbances --operator --seeds=20",
-            "  bench/run disturbances --guests=swap,all --on=leader"
+            "  bench/run disturbances --guests=swap,all --on=leader",
+            "  bench/run disturbances --guests=backup --on=raft-all,raft-kill --file-system=xfs"
         })
 public final class DisturbanceBenchmark implements Callable<Integer> {
     /** The programs that are compared. */
@@ -62,9 +65,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         PMXCFS;
 
         DisturbedCluster startCluster(int nodeCount) throws Exception {
-            return this == JPMXCFS
-                    ? DisturbedCluster.ofRaft(nodeCount)
-                    : DisturbedCluster.ofPmxcfs(nodeCount);
+            return DisturbedCluster.of(this == JPMXCFS ? Engine.RAFT : Engine.PMXCFS, nodeCount);
         }
 
         @Override
@@ -108,7 +109,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     @Option(
             names = "--guests",
             arity = "0..1",
-            fallbackValue = "swap,cache,fragments,processors,all",
+            fallbackValue = "swap,cache,fragments,processors,all,backup,restore",
             split = ",",
             paramLabel = "LOAD",
             description = "Run these loads of guests (default: ${FALLBACK-VALUE}).")
@@ -117,10 +118,26 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     @Option(
             names = "--on",
             split = ",",
-            paramLabel = "NODE",
-            description =
-                    "The node with the guests: leader, follower or corosync (default: each in turn).")
-    private List<Target> targets = List.of(Target.LEADER, Target.FOLLOWER, Target.COROSYNC);
+            paramLabel = "NODES",
+            description = {
+                "Where the guests run: leader, follower or corosync (one node with that engine).",
+                "For backup and restore also raft-all and corosync-all (all nodes), and raft-kill"
+                        + " and corosync-kill (all nodes, and the leader dies).",
+                "Default: all without a kill."
+            })
+    private List<Target> targets =
+            List.of(
+                    Target.LEADER,
+                    Target.FOLLOWER,
+                    Target.RAFT_ALL,
+                    Target.COROSYNC,
+                    Target.COROSYNC_ALL);
+
+    @Option(
+            names = "--file-system",
+            paramLabel = "KIND",
+            description = "For backup and restore: ext4 (default), xfs or btrfs.")
+    private LoopDisk.Kind fileSystem = LoopDisk.Kind.EXT4;
 
     @Option(names = "--no-shrink", description = "Do not search for the shortest sequence.")
     private boolean skipsShrinking;
@@ -140,19 +157,35 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     }
 
     private int runLoads() throws Exception {
-        BusyHostComparison comparison =
-                new BusyHostComparison(
-                        threads, Duration.ofSeconds(givenSeconds.orElse(120)), this::print);
+        Duration length = Duration.ofSeconds(givenSeconds.orElse(120));
         Set<Target> all = EnumSet.copyOf(targets);
         if (PeerDaemon.isNamed()) {
-            all.add(Target.PMXCFS);
+            targets.forEach(target -> all.add(target.peer()));
         }
-        print("| " + BusyHostComparison.HEADING + " |");
-        for (Target target : all) {
-            comparison.run(target, loads);
+        List<Target> single = all.stream().filter(one -> one.placement == Placement.ONE).toList();
+        List<BusyHost.Load> ofHost = loads.stream().filter(load -> !load.isOfDisk()).toList();
+        List<BusyHost.Load> ofDisk = loads.stream().filter(BusyHost.Load::isOfDisk).toList();
+        if (!ofHost.isEmpty() && single.isEmpty()) {
+            System.err.println(
+                    "disturbances: only backup and restore run on all nodes; use --guests=backup,restore");
+            return CommandLine.ExitCode.USAGE;
         }
-        printJson(comparison.results());
-        return comparison.hasShortfall() ? 1 : 0;
+
+        BusyHostComparison hosts = new BusyHostComparison(threads, length, this::print);
+        if (!ofHost.isEmpty()) {
+            print("| " + BusyHostComparison.HEADING + " |");
+            for (Target target : single) {
+                hosts.run(target, ofHost);
+            }
+        }
+        BusyDiskComparison disks = new BusyDiskComparison(threads, length, fileSystem, this::print);
+        if (!ofDisk.isEmpty()) {
+            disks.run(all, ofDisk);
+        }
+        List<Record> results = new ArrayList<>(hosts.results());
+        results.addAll(disks.results());
+        printJson(results);
+        return hosts.hasShortfall() || disks.hasShortfall() ? 1 : 0;
     }
 
     private int runSeeds() throws Exception {

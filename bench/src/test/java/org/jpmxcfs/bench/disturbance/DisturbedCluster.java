@@ -11,6 +11,7 @@ import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.corosync.CorosyncDaemon;
 import org.jpmxcfs.fuse.it.corosync.CorosyncLan;
+import org.jpmxcfs.fuse.it.corosync.CorosyncNode;
 import org.jpmxcfs.fuse.it.corosync.GroupNode;
 import org.jpmxcfs.fuse.it.corosync.MixedCluster;
 import org.jpmxcfs.fuse.testing.CommandRun;
@@ -20,7 +21,37 @@ import org.jpmxcfs.fuse.testing.Until;
 final class DisturbedCluster implements AutoCloseable {
     static final int JUMBO_MTU = 9000;
 
+    static final String IPC_SERVICE = "pve2";
+
+    /** The program and its engine. */
+    enum Engine {
+        PMXCFS,
+        RAFT,
+        COROSYNC
+    }
+
+    /**
+     * How a cluster is set up.
+     *
+     * @param name differs between clusters that run at the same time
+     * @param isForDiskLoads whether the daemons serve IPC, and are ready for a {@link BusyDisk}
+     */
+    private record Setup(String name, LoopDisk.Kind fileSystem, boolean isForDiskLoads) {
+        static Setup plain(Engine engine) {
+            return new Setup("Disturbed" + engine, LoopDisk.Kind.EXT4, false);
+        }
+
+        LoopDisk diskUnder(Path data) throws IOException {
+            return LoopDisk.under(
+                    data, fileSystem, isForDiskLoads ? LOADED_DISK_BYTES : DISK_BYTES);
+        }
+    }
+
     private static final long DISK_BYTES = 1L << 30;
+
+    /** Holds a backup of 45 minutes. */
+    private static final long LOADED_DISK_BYTES = 12L << 30;
+
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=0";
 
     private final Closeable fixture;
@@ -28,7 +59,8 @@ final class DisturbedCluster implements AutoCloseable {
     private final List<DisturbedNode> nodes;
     private final SlowDisks disks;
 
-    private DisturbedCluster(Closeable fixture, Optional<Cluster> raft, List<DisturbedNode> stopped)
+    private DisturbedCluster(
+            Setup setup, Closeable fixture, Optional<Cluster> raft, List<DisturbedNode> stopped)
             throws IOException {
         this.fixture = fixture;
         this.raft = raft;
@@ -36,46 +68,59 @@ final class DisturbedCluster implements AutoCloseable {
         disks = new SlowDisks(nodes.stream().map(DisturbedNode::disk).toList());
         for (DisturbedNode node : nodes) {
             node.host().setMtu(JUMBO_MTU);
+            if (setup.isForDiskLoads()) {
+                BusyDisk.prepare(node);
+            }
             node.start();
         }
     }
 
-    static DisturbedCluster ofRaft(int nodeCount) throws Exception {
-        return of(Cluster.of(DisturbedCluster.class, nodeCount, JAVA_OPTIONS));
+    static DisturbedCluster of(Engine engine, int nodeCount) throws Exception {
+        return of(Setup.plain(engine), engine, nodeCount);
+    }
+
+    /**
+     * Several of these can run, but only one may start at a time: a new mount namespace would keep
+     * the disks of another cluster mounted while {@link SlowDisks} mounts them again.
+     */
+    static DisturbedCluster forDiskLoads(
+            String name, Engine engine, int nodeCount, LoopDisk.Kind fileSystem) throws Exception {
+        return of(new Setup(name, fileSystem, true), engine, nodeCount);
+    }
+
+    private static DisturbedCluster of(Setup setup, Engine engine, int nodeCount) throws Exception {
+        return switch (engine) {
+            case PMXCFS -> onCorosync(setup, nodeCount, 0);
+            case COROSYNC -> onCorosync(setup, nodeCount, nodeCount);
+            case RAFT ->
+                    setup.isForDiskLoads()
+                            ? onRaft(setup, nodeCount, JAVA_OPTIONS, "--ipc-service=" + IPC_SERVICE)
+                            : onRaft(setup, nodeCount, JAVA_OPTIONS);
+        };
     }
 
     static DisturbedCluster forOperator(int nodeCount) throws Exception {
         String javaOptions = JAVA_OPTIONS + " " + ClusterOperator.javaOptions();
-        return of(
-                Cluster.of(
-                        DisturbedCluster.class,
-                        nodeCount,
-                        javaOptions,
-                        ClusterOperator.MOUNT_OPTION));
+        return onRaft(
+                Setup.plain(Engine.RAFT), nodeCount, javaOptions, ClusterOperator.MOUNT_OPTION);
     }
 
-    private static DisturbedCluster of(Cluster raft) throws Exception {
+    private static DisturbedCluster onRaft(
+            Setup setup, int nodeCount, String javaOptions, String... options) throws Exception {
+        Cluster raft = Cluster.of(setup.name(), nodeCount, javaOptions, options);
         List<DisturbedNode> nodes = new ArrayList<>();
         for (Member member : raft.members()) {
             member.stop();
-            nodes.add(new RaftMember(member));
+            nodes.add(new RaftMember(member, setup));
         }
-        return new DisturbedCluster(raft::close, Optional.of(raft), nodes);
+        return new DisturbedCluster(setup, raft::close, Optional.of(raft), nodes);
     }
 
-    static DisturbedCluster ofPmxcfs(int nodeCount) throws IOException {
-        return onCorosync(nodeCount, 0);
-    }
-
-    /** Nodes of jpmxcfs with Corosync as their engine. */
-    static DisturbedCluster ofCorosync(int nodeCount) throws IOException {
-        return onCorosync(nodeCount, nodeCount);
-    }
-
-    private static DisturbedCluster onCorosync(int nodeCount, int ownCount) throws IOException {
+    private static DisturbedCluster onCorosync(Setup setup, int nodeCount, int ownCount)
+            throws IOException {
         MixedCluster peers =
                 MixedCluster.of(
-                        DisturbanceBenchmark.class,
+                        setup.name(),
                         nodeCount,
                         ownCount,
                         CorosyncLan.Transport.KNET_PROXMOX_TOKEN);
@@ -86,10 +131,14 @@ final class DisturbedCluster implements AutoCloseable {
         }
         List<DisturbedNode> nodes = new ArrayList<>();
         for (int id = 1; id <= nodeCount; id++) {
-            peers.nodes().get(id - 1).stop();
-            nodes.add(new CorosyncMember(peers, id));
+            GroupNode daemon = peers.nodes().get(id - 1);
+            daemon.stop();
+            if (setup.isForDiskLoads() && daemon instanceof CorosyncNode own) {
+                own.serveIpc(IPC_SERVICE);
+            }
+            nodes.add(new CorosyncMember(peers, id, setup));
         }
-        return new DisturbedCluster(peers::close, Optional.empty(), nodes);
+        return new DisturbedCluster(setup, peers::close, Optional.empty(), nodes);
     }
 
     private static boolean isRealTime(ProcessHandle process) {
@@ -126,8 +175,8 @@ final class DisturbedCluster implements AutoCloseable {
     private static final class RaftMember extends DisturbedNode {
         private final Member member;
 
-        RaftMember(Member member) throws IOException {
-            super(member.host(), LoopDisk.under(member.daemon().data(), DISK_BYTES));
+        RaftMember(Member member, Setup setup) throws IOException {
+            super(member.host(), setup.diskUnder(member.daemon().data()));
             this.member = member;
         }
 
@@ -168,10 +217,8 @@ final class DisturbedCluster implements AutoCloseable {
         private final MixedCluster peers;
         private final GroupNode daemon;
 
-        CorosyncMember(MixedCluster peers, int id) throws IOException {
-            super(
-                    peers.lan().host(id),
-                    LoopDisk.under(peers.lan().root(id).resolve("data"), DISK_BYTES));
+        CorosyncMember(MixedCluster peers, int id, Setup setup) throws IOException {
+            super(peers.lan().host(id), setup.diskUnder(peers.lan().root(id).resolve("data")));
             this.peers = peers;
             daemon = peers.nodes().get(id - 1);
         }

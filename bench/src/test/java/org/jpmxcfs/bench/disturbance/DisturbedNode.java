@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.it.cluster.Lan;
 import org.jpmxcfs.fuse.it.cluster.Member;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.RaftStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
 
 /** A node of either program. Its clients rest while it is paused or has no daemon. */
 abstract class DisturbedNode {
@@ -18,7 +20,7 @@ abstract class DisturbedNode {
     private final LoopDisk disk;
     private final AtomicInteger daemonEnds = new AtomicInteger();
     private final AtomicInteger pauses = new AtomicInteger();
-    private final AtomicLong longestCallMillis = new AtomicLong();
+    private volatile CallRecord calls = new CallRecord();
     private volatile boolean isUp;
     private volatile long bootNanos = System.nanoTime();
 
@@ -75,13 +77,19 @@ abstract class DisturbedNode {
         return bootNanos;
     }
 
-    final void noteCall(long millis) {
-        longestCallMillis.accumulateAndGet(millis, Math::max);
+    /** The calls that have ended since {@link #forgetCalls}. */
+    final CallRecord calls() {
+        return calls;
     }
 
-    /** The duration of the longest call of a client since this was last asked. */
-    final long takeLongestCallMillis() {
-        return longestCallMillis.getAndSet(0);
+    final void forgetCalls() {
+        calls = new CallRecord();
+    }
+
+    /** Only for a member of a Raft cluster. */
+    final RaftStatus raftStatus() throws IOException {
+        byte[] status = Files.readAllBytes(path(".jpmxcfs"));
+        return (RaftStatus) StatusJson.read(status, NodeStatus.class).order().cluster();
     }
 
     /** Reads the quorum flag as Proxmox does. */

@@ -31,6 +31,11 @@ final class DisturbedRun {
         boolean run(Observations seen) throws InterruptedException, ExecutionException;
     }
 
+    /** Disturbs the cluster, and may add clients that record in {@code seen}. */
+    interface Task {
+        void run(Observations seen) throws Exception;
+    }
+
     private final DisturbedCluster cluster;
     private final ExecutorService threads;
 
@@ -51,11 +56,15 @@ final class DisturbedRun {
     }
 
     /** The same for a task that disturbs the cluster in its own way. */
-    ClientReport during(Callable<Void> task)
-            throws IOException, InterruptedException, ExecutionException {
+    ClientReport during(Task task) throws IOException, InterruptedException, ExecutionException {
         return run(
                 seen -> {
-                    await(submit(List.of(task)));
+                    Callable<Void> call =
+                            () -> {
+                                task.run(seen);
+                                return null;
+                            };
+                    await(submit(List.of(call)));
                     return true;
                 },
                 Set.of());

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  * the lookups in its directory, so each activity has a directory of its own where Proxmox has.
  */
 final class ProxmoxClients {
+    static final String SAVE = "save";
+    static final String READ = "read";
     static final String COUNTER = "counter/value";
     static final String COUNTER_LOCK = "priv/lock/counter";
     static final String CONSTANT = "constant/file";
@@ -78,9 +80,11 @@ final class ProxmoxClients {
         for (DisturbedNode node : cluster.nodes()) {
             AtomicInteger serial = new AtomicInteger();
             AtomicInteger quorateDaemon = new AtomicInteger(-1);
-            tasks.add(every(SAVE_MILLIS, node, "save", () -> save(node, serial.incrementAndGet())));
-            tasks.add(every(COUNT_MILLIS, node, "lock", () -> countUnderLock(node)));
-            tasks.add(every(READ_MILLIS, node, "read", () -> read(node, quorateDaemon)));
+            tasks.add(
+                    attempts.every(
+                            SAVE_MILLIS, node, SAVE, () -> save(node, serial.incrementAndGet())));
+            tasks.add(attempts.every(COUNT_MILLIS, node, "lock", () -> countUnderLock(node)));
+            tasks.add(attempts.every(READ_MILLIS, node, READ, () -> read(node, quorateDaemon)));
             tasks.add(
                     () -> {
                         do {
@@ -90,16 +94,6 @@ final class ProxmoxClients {
                     });
         }
         return tasks;
-    }
-
-    private Callable<Void> every(
-            long millis, DisturbedNode node, String name, Attempts.Activity activity) {
-        return () -> {
-            do {
-                attempts.run(node, name, millis, activity);
-            } while (attempts.pause(millis));
-            return null;
-        };
     }
 
     private void save(DisturbedNode node, int serial) throws IOException {
@@ -125,6 +119,8 @@ final class ProxmoxClients {
         if (quorateDaemon.getAndSet(isQuorate ? daemon : -1) == daemon && !isQuorate) {
             seen.quorumLosses.incrementAndGet();
         }
+        node.calls().noteQuorum(isQuorate);
+        Files.readAllBytes(node.path(".members"));
         if (!Files.readString(node.path(CONSTANT)).equals(CONTENT)) {
             throw new IOException("wrong content");
         }
@@ -144,7 +140,8 @@ final class ProxmoxClients {
             if (hasSucceeded) {
                 Thread.sleep(REMOTE_COMMAND_MILLIS);
                 String path = guestsOf(target) + "/" + guest;
-                attempts.runOnGuests(target, "read", MOVE_MILLIS, () -> lookForGuest(target, path));
+                attempts.runOnGuests(
+                        target, "arrival", MOVE_MILLIS, () -> lookForGuest(target, path));
             }
             migrating.remove(guest);
         }

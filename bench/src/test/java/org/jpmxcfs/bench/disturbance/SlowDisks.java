@@ -11,9 +11,9 @@ import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.testing.Until;
 
 /**
- * Gives the flushes of some disks a duration. The server is a process of its own: a process that is
- * killed while it waits for a disk that it serves itself would never end. The last process of a
- * mount namespace waits for all its disks, so a shell outlives the server.
+ * Gives some disks a speed, or their flushes a duration. The server is a process of its own: a
+ * process that is killed while it waits for a disk that it serves itself would never end. The last
+ * process of a mount namespace waits for all its disks, so a shell outlives the server.
  */
 final class SlowDisks implements AutoCloseable {
     private final Writer commands;
@@ -25,6 +25,8 @@ final class SlowDisks implements AutoCloseable {
                 new ArrayList<>(
                         List.of(
                                 "setsid",
+                                "nice",
+                                "--adjustment=-15", // a disk does not wait for a processor
                                 "sh",
                                 "-c",
                                 "\"$0\" \"$@\"; exit",
@@ -47,8 +49,17 @@ final class SlowDisks implements AutoCloseable {
         }
     }
 
-    synchronized void setFlushMillis(int disk, int millis) throws IOException {
-        commands.write(disk + " " + millis + "\n");
+    void setFlushMillis(int disk, int millis) throws IOException {
+        send(disk + " flush " + millis);
+    }
+
+    /** At any speed but 0, which is unlimited, a seek or a flush takes 8 ms. */
+    void setSpeed(int disk, int megabytesPerSecond) throws IOException {
+        send(disk + " speed " + megabytesPerSecond);
+    }
+
+    private synchronized void send(String command) throws IOException {
+        commands.write(command + "\n");
         commands.flush();
     }
 

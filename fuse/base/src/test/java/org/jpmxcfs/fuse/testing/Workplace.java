@@ -25,13 +25,21 @@ public final class Workplace {
      * integration.
      */
     public static Path fresh(Class<?> test) throws IOException {
+        return fresh(nameOf(test));
+    }
+
+    /** The same for a program that needs several directories at once. */
+    public static Path fresh(String name) throws IOException {
         Prerequisites.requireFuse();
-        // With the name of the outer class: more than one test has a SecondNode.
-        String name = test.getName().substring(test.getPackageName().length() + 1);
-        Path directory = ROOT.resolve(name.replace('$', '.'));
+        Path directory = ROOT.resolve(name);
         clear(directory);
         deleteTree(directory);
         return Files.createDirectories(directory);
+    }
+
+    /** Includes the name of the outer class: more than one test has a SecondNode. */
+    public static String nameOf(Class<?> test) {
+        return test.getName().substring(test.getPackageName().length() + 1).replace('$', '.');
     }
 
     /** Removes all that is in a directory. */

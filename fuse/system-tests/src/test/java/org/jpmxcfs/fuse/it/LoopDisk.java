@@ -18,7 +18,7 @@ public final class LoopDisk implements AutoCloseable {
     private static final int BLOCK_BYTES_MIN = 1 << 10; // of any file system
 
     /** Kinds that Proxmox nodes have their data on. */
-    enum Kind {
+    public enum Kind {
         EXT4("-q", "-F"),
         XFS("-q", "-f"),
         BTRFS("-q", "-f");
@@ -48,11 +48,13 @@ public final class LoopDisk implements AutoCloseable {
         }
     }
 
+    private final Kind kind;
     private final Path image;
     private final Path mount;
     private Process freezer; // of the last freeze
 
-    private LoopDisk(Path image, Path mount) {
+    private LoopDisk(Kind kind, Path image, Path mount) {
+        this.kind = kind;
         this.image = image;
         this.mount = mount;
     }
@@ -74,17 +76,17 @@ public final class LoopDisk implements AutoCloseable {
         command.addAll(List.of(kind.options));
         command.add(image.toString());
         CommandRun.of(CommandRun.LIMIT, command).requireSuccess();
-        LoopDisk disk = new LoopDisk(image, mount);
+        LoopDisk disk = new LoopDisk(kind, image, mount);
         disk.mount("loop");
         return disk;
     }
 
-    /** Moves the files of a directory to a new ext4, which is mounted in its place. */
-    public static LoopDisk under(Path directory, long bytes) throws IOException {
+    /** Moves the files of a directory to a new file system, which is mounted in its place. */
+    public static LoopDisk under(Path directory, Kind kind, long bytes) throws IOException {
         Path old =
                 Files.move(directory, directory.resolveSibling(directory.getFileName() + ".old"));
         Path image = directory.resolveSibling(directory.getFileName() + ".img");
-        LoopDisk disk = make(Kind.EXT4, bytes, image, Files.createDirectory(directory));
+        LoopDisk disk = make(kind, bytes, image, Files.createDirectory(directory));
         CommandRun.of("cp", "-a", old + "/.", directory.toString()).requireSuccess();
         return disk;
     }
@@ -125,8 +127,8 @@ public final class LoopDisk implements AutoCloseable {
     /** Mounts it again through another file that serves the bytes of its {@link #image}. */
     public void remountFrom(Path served) {
         CommandRun.of("umount", mount.toString()).requireSuccess();
-        CommandRun.of("mount", "-o", "loop,noinit_itable", served.toString(), mount.toString())
-                .requireSuccess();
+        String options = kind == Kind.EXT4 ? "loop,noinit_itable" : "loop";
+        CommandRun.of("mount", "-o", options, served.toString(), mount.toString()).requireSuccess();
     }
 
     private void mount(String options) {

@@ -65,11 +65,11 @@ public final class Cluster implements AutoCloseable {
     static Cluster ofOne(
             Class<?> test, int hostCount, String javaOptions, Seed seed, String... options)
             throws IOException {
-        return ofOne(test, hostCount, javaOptions, daemon -> {}, seed, options);
+        return ofOne(Workplace.nameOf(test), hostCount, javaOptions, daemon -> {}, seed, options);
     }
 
     private static Cluster ofOne(
-            Class<?> test,
+            String name,
             int hostCount,
             String javaOptions,
             Consumer<Daemon> setUp,
@@ -77,8 +77,8 @@ public final class Cluster implements AutoCloseable {
             String... options)
             throws IOException {
         Lan.requireRoomForNeighbours(hostCount);
-        Path root = Workplace.fresh(test);
-        Cluster cluster = new Cluster(root, Lan.of(test, hostCount + 1));
+        Path root = Workplace.fresh(name);
+        Cluster cluster = new Cluster(root, Lan.of(name, hostCount + 1));
         try {
             for (int i = 1; i <= hostCount; i++) {
                 Path own = root.resolve("node" + i);
@@ -117,13 +117,20 @@ public final class Cluster implements AutoCloseable {
     /** The same, with daemons that are started with these options. */
     public static Cluster of(Class<?> test, int count, String javaOptions, String... options)
             throws IOException {
-        return joined(ofOne(test, count, javaOptions, first -> {}, options));
+        return of(Workplace.nameOf(test), count, javaOptions, options);
+    }
+
+    /** The same in the {@link Workplace} with this name. */
+    public static Cluster of(String name, int count, String javaOptions, String... options)
+            throws IOException {
+        return joined(ofOne(name, count, javaOptions, daemon -> {}, first -> {}, options));
     }
 
     /** The same, with daemons that run as the service does. */
     public static Cluster ofServices(
             Class<?> test, int count, String javaOptions, String... options) throws IOException {
-        return joined(ofOne(test, count, javaOptions, Daemon::asService, first -> {}, options));
+        String name = Workplace.nameOf(test);
+        return joined(ofOne(name, count, javaOptions, Daemon::asService, first -> {}, options));
     }
 
     /** Lets all other hosts join the first, and starts their daemons. */

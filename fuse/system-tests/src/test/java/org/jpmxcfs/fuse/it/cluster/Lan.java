@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.Prerequisites;
 
 /**
@@ -198,9 +199,14 @@ public final class Lan implements AutoCloseable {
      * fails in continuous integration.
      */
     public static Lan of(Class<?> test, int hostCount) {
+        return of(Workplace.nameOf(test), hostCount);
+    }
+
+    /** The same for the {@link Workplace} with this name. */
+    public static Lan of(String name, int hostCount) {
         Prerequisites.requireSysAdmin();
         Prerequisites.requireProgram("ip", "iproute2");
-        String place = Path.of("target").toAbsolutePath() + test.getName();
+        String place = Path.of("target").toAbsolutePath() + name;
         Lan lan = new Lan("jp%08x".formatted(place.hashCode()));
         lan.close();
         lan.requireNamespaces();

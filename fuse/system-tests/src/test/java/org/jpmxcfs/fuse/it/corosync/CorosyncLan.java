@@ -68,9 +68,15 @@ public final class CorosyncLan implements AutoCloseable {
      */
     public static CorosyncLan of(Class<?> test, int count, int spares, Transport transport)
             throws IOException {
+        return of(Workplace.nameOf(test), count, spares, transport);
+    }
+
+    /** The same in the {@link Workplace} with this name. */
+    static CorosyncLan of(String name, int count, int spares, Transport transport)
+            throws IOException {
         Prerequisites.requireProgram("corosync", "corosync");
-        Path root = Workplace.fresh(test);
-        CorosyncLan made = new CorosyncLan(root, Lan.of(test, count + spares), transport);
+        Path root = Workplace.fresh(name);
+        CorosyncLan made = new CorosyncLan(root, Lan.of(name, count + spares), transport);
         try {
             made.writeKey();
             for (int i = 1; i <= count; i++) {

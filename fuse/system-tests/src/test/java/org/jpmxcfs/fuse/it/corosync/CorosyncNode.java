@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.testing.Workplace;
 public final class CorosyncNode implements GroupNode {
     private final CorosyncDaemon corosync;
     private final Daemon daemon;
+    private String ipcOption = "--no-ipc";
 
     /**
      * A node whose daemon is not started.
@@ -52,11 +53,16 @@ public final class CorosyncNode implements GroupNode {
         return daemon.mount(path);
     }
 
+    /** From its next start on, the daemon serves IPC under this name. */
+    public void serveIpc(String service) {
+        ipcOption = "--ipc-service=" + service;
+    }
+
     /** Starts the daemon and does not wait. */
     public void launch() throws IOException {
         // Its corosync.conf says which engine. As the service does, it lets nobody who writes while
         // nothing is mounted keep it from starting.
-        daemon.launchInForeground("--no-ipc", "--move-stray");
+        daemon.launchInForeground(ipcOption, "--move-stray");
     }
 
     @Override

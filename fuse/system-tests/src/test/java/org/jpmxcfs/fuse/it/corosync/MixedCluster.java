@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.fuse.testing.Workplace;
 
 /**
  * Nodes of one Corosync cluster, the first of which run this program and the others pmxcfs. A node
@@ -42,7 +43,14 @@ public final class MixedCluster implements AutoCloseable {
     public static MixedCluster of(
             Class<?> test, int count, int ownCount, CorosyncLan.Transport transport)
             throws IOException {
-        MixedCluster cluster = new MixedCluster(CorosyncLan.of(test, count, 0, transport));
+        return of(Workplace.nameOf(test), count, ownCount, transport);
+    }
+
+    /** The same in the {@link Workplace} with this name. */
+    public static MixedCluster of(
+            String name, int count, int ownCount, CorosyncLan.Transport transport)
+            throws IOException {
+        MixedCluster cluster = new MixedCluster(CorosyncLan.of(name, count, 0, transport));
         try {
             for (int id = 1; id <= count; id++) {
                 CorosyncDaemon corosync = cluster.lan.daemon(id);

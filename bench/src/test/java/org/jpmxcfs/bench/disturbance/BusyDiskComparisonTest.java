@@ -1,0 +1,58 @@
+package org.jpmxcfs.bench.disturbance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.bench.disturbance.BusyDiskComparison.Calls;
+import org.jpmxcfs.bench.disturbance.BusyDiskComparison.Result;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a backup or a restore misses an aim. */
+class BusyDiskComparisonTest {
+    private static final Result PEER =
+            result(Target.PMXCFS_ALL, 0, new Calls(0, Map.of(), 25_000, 25_000, 25_000, 30_000));
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "all at their limits, RAFT_ALL,  0,   0, 0, 1000, 1000, 5000, 10000, 0",
+        "an election,         RAFT_ALL,  1,   0, 0, 1000, 1000, 5000, 10000, 1",
+        "a lost quorum,       RAFT_ALL,  0, 200, 0, 1000, 1000, 5000, 10000, 1",
+        "a failed call,       RAFT_ALL,  0,   0, 1, 1000, 1000, 5000, 10000, 1",
+        "a long read,         RAFT_ALL,  0,   0, 0, 1001, 1000, 5000, 10000, 1",
+        "a long IPC call,     RAFT_ALL,  0,   0, 0, 1000, 1001, 5000, 10000, 1",
+        "a long save,         RAFT_ALL,  0,   0, 0, 1000, 1000, 5001, 10000, 1",
+        "a late renewal,      RAFT_ALL,  0,   0, 0, 1000, 1000, 5000, 10001, 1",
+        "all after a kill,    RAFT_KILL, 1, 200, 1, 1001, 1001, 5001, 10001, 0"
+    })
+    void shouldJudgeBesideThePeer(
+            String what,
+            Target target,
+            long elections,
+            long millisWithoutQuorum,
+            int refusalCount,
+            long readMillis,
+            long ipcMillis,
+            long saveMillis,
+            long renewalMillis,
+            int shortfallCount) {
+        Map<String, Integer> refusals = refusalCount == 0 ? Map.of() : Map.of("save", refusalCount);
+        Calls calls =
+                new Calls(
+                        millisWithoutQuorum,
+                        refusals,
+                        readMillis,
+                        ipcMillis,
+                        saveMillis,
+                        renewalMillis);
+
+        Result own = result(target, elections, calls);
+
+        assertEquals(shortfallCount, own.shortfalls(Optional.of(PEER)).size(), what);
+    }
+
+    private static Result result(Target target, long elections, Calls calls) {
+        return new Result(BusyHost.Load.BACKUP, target, 0, 0, elections, calls, ClientReport.NONE);
+    }
+}
