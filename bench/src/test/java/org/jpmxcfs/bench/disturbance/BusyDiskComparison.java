@@ -32,6 +32,9 @@ final class BusyDiskComparison {
     private static final long RENEWAL_MILLIS_MAX = 10_000;
     private static final int SAVE_SPEEDUP_MIN = 5;
 
+    /** Each node saves every 3 s, which is closer to a cluster at night. */
+    private static final int CLIENT_SLOWDOWN = 10;
+
     /** Java compiles after a start, and all clusters would do so under the load. */
     private static final Duration WARM_UP = Duration.ofSeconds(20);
 
@@ -73,7 +76,7 @@ final class BusyDiskComparison {
     /**
      * The outcome of one load.
      *
-     * @param syncMillis of a small write on a disk under load, which shows how hard the load was
+     * @param syncMillis of a small write on the slowest disk, which shows how hard the load was
      * @param newSegments that the nodes under load had begun at its end
      */
     record Result(
@@ -87,7 +90,10 @@ final class BusyDiskComparison {
 
         /** The aims that this result misses, beside that of pmxcfs if it was measured. */
         List<String> shortfalls(Optional<Result> peer) {
-            List<String> found = report.violations();
+            List<String> found =
+                    target.engine == Engine.RAFT
+                            ? report.violations()
+                            : report.violationsOfAnyEngine();
             if (target.placement == Placement.ALL_WITH_KILL) {
                 return found;
             }
@@ -223,7 +229,7 @@ final class BusyDiskComparison {
         @Override
         public Result call() throws Exception {
             ClientReport report =
-                    new DisturbedRun(cluster, threads)
+                    new DisturbedRun(cluster, threads, CLIENT_SLOWDOWN)
                             .during(
                                     seen -> {
                                         Thread.sleep(WARM_UP.toMillis());
@@ -254,7 +260,8 @@ final class BusyDiskComparison {
                 disk.begin(load);
             }
             sleepUntil(startNanos, length.dividedBy(4));
-            Future<Long> sync = threads.submit(disks.get(0)::timeSmallSync);
+            List<Future<Long>> syncs =
+                    disks.stream().map(disk -> threads.submit(disk::timeSmallSync)).toList();
             if (kills) {
                 chosen.lose();
             } else if (target.engine != Engine.PMXCFS) {
@@ -269,7 +276,9 @@ final class BusyDiskComparison {
             }
 
             newSegments = countSegments(disks) - oldSegments;
-            syncMillis = sync.get();
+            for (Future<Long> sync : syncs) {
+                syncMillis = Math.max(syncMillis, sync.get());
+            }
             renewalMillis = Math.round(1e3 * probes.stop());
             if (kills) {
                 chosen.boot();

@@ -87,12 +87,18 @@ record ClientReport(
 
     /** The guarantees that were broken, whatever pmxcfs does. */
     List<String> violations() {
+        List<String> found = violationsOfAnyEngine();
+        if (staleReads > 0) {
+            found.add("the target of a move lacked its guest");
+        }
+        return found;
+    }
+
+    /** The same without stale reads: only with Raft does a move wait for its target. */
+    List<String> violationsOfAnyEngine() {
         List<String> found = new ArrayList<>(brokenRules);
         if (lost > 0) {
             found.add("acknowledged changes were lost");
-        }
-        if (staleReads > 0) {
-            found.add("the target of a move lacked its guest");
         }
         if (resetHealthyNodes > 0) {
             found.add("the watchdog of a healthy node expired");

@@ -38,8 +38,15 @@ final class DisturbedRun {
 
     private final DisturbedCluster cluster;
     private final ExecutorService threads;
+    private final int slowdown;
 
     DisturbedRun(DisturbedCluster cluster, ExecutorService threads) {
+        this(cluster, threads, 1);
+    }
+
+    /** The clients write {@code slowdown} times less often; HA's rounds keep their pace. */
+    DisturbedRun(DisturbedCluster cluster, ExecutorService threads, int slowdown) {
+        this.slowdown = slowdown;
         this.cluster = cluster;
         this.threads = threads;
     }
@@ -101,8 +108,8 @@ final class DisturbedRun {
                         cluster.nodes(), new GuestMoves(holdersSeenBy(cluster.nodes().get(0))));
         Attempts attempts = new Attempts(seen);
         List<Callable<Void>> clients =
-                new ArrayList<>(new ProxmoxClients(cluster, seen, attempts).tasks());
-        clients.addAll(new HaServices(cluster, seen, attempts).tasks());
+                new ArrayList<>(new ProxmoxClients(cluster, seen, attempts, slowdown).tasks());
+        clients.addAll(new HaServices(cluster, seen, attempts, slowdown).tasks());
         List<Future<Void>> running = submit(clients);
         boolean hasRecovered;
         try {

@@ -47,6 +47,7 @@ final class HaServices {
     private final DisturbedCluster cluster;
     private final Observations seen;
     private final Attempts attempts;
+    private final int slowdown;
     private final List<RecordedCall> quietRound =
             HaRecording.REST.firstRound(Caller.CRM, MANAGER_NODE);
 
@@ -56,7 +57,9 @@ final class HaServices {
                     .filter(call -> !call.action().path().startsWith(AGENT_LOCK_PREFIX))
                     .toList();
 
-    HaServices(DisturbedCluster cluster, Observations seen, Attempts attempts) {
+    /** The time between two recoveries is multiplied by {@code slowdown}. */
+    HaServices(DisturbedCluster cluster, Observations seen, Attempts attempts, int slowdown) {
+        this.slowdown = slowdown;
         this.cluster = cluster;
         this.seen = seen;
         this.attempts = attempts;
@@ -125,7 +128,7 @@ final class HaServices {
     /** Like the real manager, it reads the members before it renews its lock. */
     private boolean manage(DisturbedNode node, Gaps watchdog, int completedRounds) {
         Queue<Move> moves = new ArrayDeque<>();
-        if (completedRounds % RECOVERY_EVERY.dividedBy(HaRecording.ROUND) != 0) {
+        if (completedRounds % (slowdown * RECOVERY_EVERY.dividedBy(HaRecording.ROUND)) != 0) {
             return replay(node, "manager", quietRound, watchdog, moves);
         }
         return attempts.runOnGuests(

@@ -21,7 +21,7 @@ final class Probes {
     static final String IPC = "ipc";
 
     private static final long IPC_MILLIS = 200;
-    private static final long RENEWAL_MILLIS = 1_000;
+    private static final long RENEWAL_MILLIS = 2_000;
 
     private final Attempts attempts;
     private final List<Gaps> renewals = new ArrayList<>();

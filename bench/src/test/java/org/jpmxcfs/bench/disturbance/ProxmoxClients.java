@@ -40,9 +40,12 @@ final class ProxmoxClients {
     private final DisturbedCluster cluster;
     private final Observations seen;
     private final Attempts attempts;
+    private final int slowdown;
     private final Set<String> migrating = ConcurrentHashMap.newKeySet();
 
-    ProxmoxClients(DisturbedCluster cluster, Observations seen, Attempts attempts) {
+    /** The pauses between writes are multiplied by {@code slowdown}. */
+    ProxmoxClients(DisturbedCluster cluster, Observations seen, Attempts attempts, int slowdown) {
+        this.slowdown = slowdown;
         this.cluster = cluster;
         this.seen = seen;
         this.attempts = attempts;
@@ -82,14 +85,19 @@ final class ProxmoxClients {
             AtomicInteger quorateDaemon = new AtomicInteger(-1);
             tasks.add(
                     attempts.every(
-                            SAVE_MILLIS, node, SAVE, () -> save(node, serial.incrementAndGet())));
-            tasks.add(attempts.every(COUNT_MILLIS, node, "lock", () -> countUnderLock(node)));
+                            slowdown * SAVE_MILLIS,
+                            node,
+                            SAVE,
+                            () -> save(node, serial.incrementAndGet())));
+            tasks.add(
+                    attempts.every(
+                            slowdown * COUNT_MILLIS, node, "lock", () -> countUnderLock(node)));
             tasks.add(attempts.every(READ_MILLIS, node, READ, () -> read(node, quorateDaemon)));
             tasks.add(
                     () -> {
                         do {
                             migrateOneGuest(node);
-                        } while (attempts.pause(MOVE_MILLIS));
+                        } while (attempts.pause(slowdown * MOVE_MILLIS));
                         return null;
                     });
         }
