@@ -7,10 +7,12 @@
  *   guests fragments         leaves half of the available memory free, but no huge page of it
  *   guests backup FILE       appends to a file through the page cache
  *   guests restore FILE      overwrites a file of 1 GiB with direct writes, several at once
+ *   guests hold PATTERN...   locks the beginnings of these files in the page cache, also of later ones
  */
 #define _GNU_SOURCE
 #include <err.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -18,11 +20,13 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
 enum { PROCESSES_FOR_EACH = 8, REST_MICROS = 500000, RUN_PAGES = 4, PIN_EVERY_PAGES = 128, PIPE_BYTES = 1 << 20 };
 enum { BLOCK_BYTES = 512 << 10, RESTORED_BLOCKS = 2048, RESTORE_WRITERS = 8 };
+enum { HELD_BYTES = 8 << 20, HELD_FILES_MAX = 256 };
 enum { FILLER = 0xB7 }; /* SlowDiskServer knows the blocks of a load by it */
 
 static const size_t HUGE_PAGE_BYTES = 2 << 20;
@@ -111,6 +115,38 @@ static void restore(const char *path) {
     for (off_t number = writer;; number += RESTORE_WRITERS) write_block(file, number % RESTORED_BLOCKS);
 }
 
+static void hold_file(const char *path) {
+    static struct { ino_t inode; size_t bytes; } held[HELD_FILES_MAX];
+    struct stat status;
+    int file = open(path, O_RDONLY | O_NOATIME);
+    if (file < 0) return; /* deleted meanwhile */
+    if (fstat(file, &status) != 0) err(1, "%s", path);
+    size_t bytes = status.st_size < HELD_BYTES ? (size_t)status.st_size : HELD_BYTES;
+    int slot = 0;
+    while (held[slot].inode != 0 && held[slot].inode != status.st_ino) {
+        if (++slot == HELD_FILES_MAX) errx(1, "too many files");
+    }
+    if (bytes > held[slot].bytes && mlock(map(bytes, PROT_READ, MAP_SHARED, file), bytes) == 0) {
+        held[slot].inode = status.st_ino;
+        held[slot].bytes = bytes;
+    }
+    close(file);
+}
+
+static void hold_files(char **patterns) {
+    for (; *patterns != NULL; patterns++) {
+        glob_t found;
+        if (glob(*patterns, 0, NULL, &found) != 0) continue;
+        for (size_t i = 0; i < found.gl_pathc; i++) hold_file(found.gl_pathv[i]);
+        globfree(&found);
+    }
+}
+
+static void hold(char **patterns) {
+    hold_files(patterns);
+    for (announce();; sleep(2)) hold_files(patterns);
+}
+
 static size_t available_bytes(void) {
     FILE *info = fopen("/proc/meminfo", "r");
     char line[128];
@@ -161,8 +197,11 @@ int main(int count, char **words) {
         back_up(words[2]);
     } else if (count == 3 && strcmp(words[1], "restore") == 0) {
         restore(words[2]);
+    } else if (count > 2 && strcmp(words[1], "hold") == 0) {
+        hold(words + 2);
     } else {
-        errx(2, "usage: guests memory MIB | cache MIB FILE | processors | fragments | backup FILE | restore FILE");
+        errx(2, "usage: guests memory MIB | cache MIB FILE | processors | fragments | backup FILE | restore FILE"
+                " | hold PATTERN...");
     }
     announce();
     pause();

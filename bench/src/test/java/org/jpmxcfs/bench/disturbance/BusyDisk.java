@@ -28,12 +28,14 @@ final class BusyDisk {
 
     private final DisturbedNode node;
     private final SlowDisks disks;
+    private final Path smallFile;
     private final GuestProcesses guests = new GuestProcesses();
 
     /** The node must have been started after {@link #prepare}. */
     BusyDisk(DisturbedNode node, SlowDisks disks) throws IOException {
         this.node = node;
         this.disks = disks;
+        smallFile = Files.createFile(node.disk().resolve("small-write"));
         String mount = node.disk().resolve("").toString();
         CommandRun source = CommandRun.of("findmnt", "--noheadings", "--output=SOURCE", mount);
         Path loop = Path.of(source.requireSuccess().out().strip()).getFileName();
@@ -49,9 +51,13 @@ final class BusyDisk {
     /** Lets the daemon of a stopped node start with a clock that {@link #endSegment} can set. */
     static void prepare(DisturbedNode node) throws IOException {
         Files.write(clockShiftOf(node), new byte[] {0});
+        // The second compilers of all clusters would take the processors.
+        String javaOptions =
+                "-XX:TieredStopAtLevel=1 " + System.getenv().getOrDefault("JPMXCFS_JAVA_OPTS", "");
         node.startThrough(
                 List.of(
                         "env",
+                        "JPMXCFS_JAVA_OPTS=" + javaOptions.strip(),
                         "LD_PRELOAD=" + GuestProcesses.PROGRAM.resolveSibling("clockshift.so"),
                         "CLOCK_SHIFT_FILE=" + clockShiftOf(node)));
     }
@@ -86,6 +92,20 @@ final class BusyDisk {
         MachineChanges.undoBy("echo " + value + " >" + ShellWord.of(setting));
     }
 
+    /**
+     * Keeps the daemon's files in the page cache until {@link #end}. Some machines evict idle pages
+     * although they have memory to spare, and each read would wait in the disk's queue.
+     */
+    void holdFilesInCache() throws IOException {
+        String data = node.disk().resolve("").toString();
+        guests.start(
+                List.of(),
+                "hold",
+                data + "/config.db*",
+                data + "/journal/*.cq4",
+                data + "/journal/.queue/*.cq4t");
+    }
+
     /** Returns when the load has begun. */
     void begin(BusyHost.Load load) throws IOException {
         boolean isBackup = load == BusyHost.Load.BACKUP;
@@ -105,13 +125,8 @@ final class BusyDisk {
 
     /** The milliseconds that a small write and its sync take now. */
     long timeSmallSync() throws IOException {
-        try (FileChannel file =
-                FileChannel.open(
-                        node.disk().resolve("small-write"),
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE)) {
-            long startNanos = System.nanoTime();
+        long startNanos = System.nanoTime();
+        try (FileChannel file = FileChannel.open(smallFile, StandardOpenOption.APPEND)) {
             file.write(ByteBuffer.allocate(SMALL_WRITE_BYTES));
             file.force(true);
             return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);

@@ -248,7 +248,9 @@ final class BusyDiskComparison {
             List<BusyDisk> disks = new ArrayList<>();
             for (DisturbedNode node :
                     target.placement == Placement.ONE ? List.of(chosen) : cluster.nodes()) {
-                disks.add(new BusyDisk(node, cluster.disks()));
+                BusyDisk disk = new BusyDisk(node, cluster.disks());
+                disk.holdFilesInCache();
+                disks.add(disk);
             }
             long oldSegments = countSegments(disks);
             firstTerm = target.termOf(survivors);
