@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -176,8 +177,13 @@ final class BusyDiskComparison {
             System.err.println("disturbances: running all loads");
             List<Future<Result>> finished = threads.invokeAll(measurements);
             out.accept("| " + HEADING + " |");
-            for (Future<Result> result : finished) {
-                add(result.get());
+            for (int i = 0; i < finished.size(); i++) {
+                try {
+                    add(finished.get(i).get());
+                } catch (ExecutionException e) { // the results of the other clusters still hold
+                    out.accept(measurements.get(i).name + " was not measured: " + e.getCause());
+                    hasShortfall = true;
+                }
             }
         } finally {
             for (Measurement measurement : measurements) {
@@ -208,6 +214,7 @@ final class BusyDiskComparison {
     private final class Measurement implements Callable<Result> {
         private final BusyHost.Load load;
         private final Target target;
+        private final String name;
         private final DisturbedCluster cluster;
         private final List<DisturbedNode> survivors;
         private long syncMillis;
@@ -218,7 +225,7 @@ final class BusyDiskComparison {
         Measurement(BusyHost.Load load, Target target) throws Exception {
             this.load = load;
             this.target = target;
-            String name = load.name().toLowerCase(Locale.ROOT) + "." + target;
+            name = load.name().toLowerCase(Locale.ROOT) + "." + target;
             System.err.println("disturbances: starting the cluster " + name);
             cluster =
                     DisturbedCluster.forDiskLoads(
