@@ -30,9 +30,9 @@ class ClientReportTest {
         assertEquals(
                 List.of(
                         "acknowledged changes were lost",
-                        "the target of a move lacked its guest",
                         "the watchdog of a healthy node expired",
                         "the cluster did not recover",
+                        "the target of a move lacked its guest",
                         "more watchdogs expired",
                         "a watchdog went longer without an update",
                         "nodes could not save for longer",
