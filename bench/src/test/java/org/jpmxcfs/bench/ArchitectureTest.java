@@ -258,6 +258,7 @@ class ArchitectureTest {
         assertEquals(
                 Set.of(
                         "AuditCommand",
+                        "MemberCopy",
                         "MovedHistory",
                         "NodeFiles",
                         "RedactionRun",
