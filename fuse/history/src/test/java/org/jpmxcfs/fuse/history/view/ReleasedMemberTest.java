@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ReleasedMemberTest {
     private static final long LAST_INDEX = 72;
 
-    private static final List<Recording> RECORDINGS =
+    static final List<Recording> RECORDINGS =
             List.of(
                     new Recording(
                             "ef56f7e1",
