@@ -103,6 +103,11 @@ final class Leader {
         return active && log.deliveredIndex() >= openedAt;
     }
 
+    /** Whether an entry of the own term is committed, so that the committed index is current. */
+    boolean hasCommitted() {
+        return active && log.committedIndex() >= openedAt;
+    }
+
     /** Takes over: the new term is opened with an entry of its own (3.6.2, 6.4). */
     void begin(Step step) {
         termState.lead(step.nowNanos);

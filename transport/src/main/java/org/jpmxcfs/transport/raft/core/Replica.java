@@ -124,7 +124,7 @@ public final class Replica {
             step.deliver(entry, submissions.takeDelivered(entry, step));
         }
         recoveryDoubt.delivered(log.deliveredIndex());
-        if (leader.isEstablished()) {
+        if (leader.hasCommitted()) {
             contact.leads(log.membership(), log.committedIndex());
         }
         contact.applied(log.deliveredIndex());

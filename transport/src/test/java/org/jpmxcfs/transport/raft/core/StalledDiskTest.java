@@ -95,6 +95,23 @@ class StalledDiskTest {
     }
 
     @Test
+    void shouldLetReadsWaitWhenOthersHaveCommittedTheEntryThatOpensItsTerm() {
+        // given
+        DrivenReplica node = follower(RaftSettings.defaults());
+        node.pass(DrivenReplica.TIMEOUT_NANOS);
+        node.receive(3, new Message.VoteReply(2, true, true, false));
+        node.finishWrites().receive(3, new Message.VoteReply(2, false, true, false));
+
+        // when
+        node.leadFor(2 * SECOND, 2, 3);
+
+        // then
+        assertEquals(Role.LEADER, node.role());
+        assertTrue(node.replica.isQuorate());
+        assertFalse(node.replica.readLease().holdsAt(node.now));
+    }
+
+    @Test
     void shouldOrderNoMoreThanMayWaitInMemory() {
         DrivenReplica leader = leader(SMALL);
         long stored = leader.lastIndex();
