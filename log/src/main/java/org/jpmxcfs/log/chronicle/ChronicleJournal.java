@@ -28,6 +28,7 @@ import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.chronicle.JournalDirectory.WriterLock;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.util.DirtyPages;
 import org.jpmxcfs.log.util.DiskProbe;
 import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.log.util.Polling;
@@ -411,20 +412,21 @@ public final class ChronicleJournal implements Journal {
     }
 
     /**
-     * Keeps a slow disk, as during a backup, from holding up more than it must. After an append has
-     * stalled, the rest of its segment is written by system calls, which stop no other thread. And
-     * a segment may exceed its age and size, since the next one would cost several slow syncs.
+     * Keeps a slow disk, as during a backup, from holding up more than it must. Once the host has
+     * many dirty pages, or an append has stalled, the rest of the segment is written by system
+     * calls, which stop no other thread. And a segment may exceed its age and size, since the next
+     * one would cost several slow syncs.
      */
     public void adaptToSlowDisk() {
-        avoidStoresAfter(STALL);
+        avoidStores(STALL, new DirtyPages()::areMany);
         Path file = config.directory().resolve(JournalDirectory.QUEUE).resolve("probe");
         DiskProbe probe =
                 new DiskProbe(() -> DiskProbe.syncNewFile(file), QUICK_SYNC_MAX, PROBE_VALID);
         postponeSegmentsUnless(probe::isQuick);
     }
 
-    void avoidStoresAfter(Duration stall) {
-        writer.avoidStoresAfter(stall);
+    void avoidStores(Duration stall, BooleanSupplier isDiskBusy) {
+        writer.avoidStores(stall, isDiskBusy);
     }
 
     void postponeSegmentsUnless(BooleanSupplier isQuick) {

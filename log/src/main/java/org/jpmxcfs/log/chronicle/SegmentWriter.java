@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * system calls}.
  *
  * <p>A store into a mapped page can wait for a busy disk, and then stops all threads at the next
- * safepoint. So after the first stall, the rest of that segment is written by system calls, too.
+ * safepoint. So once the disk is busy, the rest of that segment is written by system calls, too.
  * Faulting the page in by {@code MADV_POPULATE_WRITE} would be worse: that call holds the lock of
  * the whole address space while it waits, so no thread could map memory.
  *
@@ -66,8 +67,9 @@ final class SegmentWriter {
     private final MappedPages pages = new MappedPages();
     final LongAdder writtenBytes = new LongAdder();
     private volatile long stallNanos = Long.MAX_VALUE; // an append that takes so long has stalled
+    private volatile BooleanSupplier isDiskBusy = () -> false;
     private volatile boolean hasStalled; // in the newest segment
-    private boolean hasLeftAppender; // therefore; Chronicle's position is outdated
+    private volatile boolean hasLeftAppender; // in that segment; Chronicle's position is outdated
     private long allocatedBytes; // for all segments since the journal was opened
     private volatile SegmentFile file; // null while no segment is open
     private volatile String failure; // null while there is none
@@ -103,8 +105,9 @@ final class SegmentWriter {
         return present == null ? 0 : position - present.syncedTo();
     }
 
-    /** Writes the rest of a segment by system calls once an append has taken this long. */
-    void avoidStoresAfter(Duration stall) {
+    /** Writes the rest of a segment by system calls after a stall, or on a busy disk. */
+    void avoidStores(Duration stall, BooleanSupplier isBusy) {
+        isDiskBusy = isBusy;
         stallNanos = stall.toNanos();
     }
 
@@ -208,8 +211,10 @@ final class SegmentWriter {
 
     private void appendMapped(int length) throws JournalException {
         try {
-            // Now and then Chronicle puts a part of its index after the last record.
-            hasLeftAppender = hasLeftAppender || (hasStalled && file.isUnusedAfter(position));
+            if (!hasLeftAppender && (hasStalled || isDiskBusy.getAsBoolean())) {
+                // Now and then Chronicle puts a part of its index after the last record.
+                hasLeftAppender = file.isUnusedAfter(position);
+            }
             if (hasLeftAppender) {
                 position = file.writeRecord(frame, length, position);
                 return;
@@ -277,7 +282,7 @@ final class SegmentWriter {
     }
 
     void preparePages() {
-        if (!isPlain && !hasStalled && file != null) {
+        if (!isPlain && !hasLeftAppender && file != null) {
             long startNanos = System.nanoTime();
             pages.prepare(position, positionAddress, file.allocatedTo());
             checkStall(startNanos);

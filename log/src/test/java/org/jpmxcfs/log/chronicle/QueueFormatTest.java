@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Chronicle's reader reads each uncompressed segment in both directions, whoever wrote it. */
 class QueueFormatTest {
     private static final int ENTRY_COUNT = 600;
+    private static final Duration NEVER = Duration.ofHours(1);
 
     @TempDir private Path temp;
     private JournalConfig config;
@@ -59,7 +60,7 @@ class QueueFormatTest {
     }
 
     /** Chronicle adds to its index at every 16th record, and extends that at every 32,768th. */
-    @ParameterizedTest(name = "the stall comes after {0} entries, and {1} follow")
+    @ParameterizedTest(name = "the disk gets busy after {0} entries, and {1} follow")
     @CsvSource({"0, 40", "15, 1", "100, 33000", "32767, 20", "32768, 20"})
     @Tag("slow")
     void shouldReadASegmentThatSystemCallsHaveContinued(int before, int after) throws IOException {
@@ -67,13 +68,13 @@ class QueueFormatTest {
         try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
             // when
             entries = appendSmall(journal, before);
-            journal.avoidStoresAfter(Duration.ZERO);
+            journal.avoidStores(NEVER, () -> true);
             entries.addAll(appendSmall(journal, after));
             entries.addAll(Samples.appendWholeFiles(journal, 1));
-            journal.avoidStoresAfter(Duration.ofHours(1));
+            journal.avoidStores(NEVER, () -> false);
             journal.endSegment();
             entries.addAll(Samples.append(journal, 20));
-            journal.avoidStoresAfter(Duration.ZERO);
+            journal.avoidStores(Duration.ZERO, () -> false);
             entries.addAll(Samples.append(journal, 20));
 
             // then

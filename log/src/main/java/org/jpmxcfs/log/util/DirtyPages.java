@@ -1,0 +1,66 @@
+package org.jpmxcfs.log.util;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Tells whether the kernel has much data to write to its disks, as from the first moments of a
+ * backup. Other writes may then stall. For one thread at a time.
+ */
+public final class DirtyPages {
+    /** A quiet host has a few MiB. A slow disk needs most of a second for this. */
+    private static final long MANY_KIB = 32 << 10;
+
+    /** Reading the kernel's figures takes as long as many appends. */
+    private static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final Pattern FIGURES =
+            Pattern.compile("\nDirty: +(\\d+) kB\nWriteback: +(\\d+)");
+
+    private final Path meminfo;
+    private final LongSupplier nanoClock;
+    private final byte[] text = new byte[1 << 10]; // both figures are in the first half of the file
+    private long validUntilNanos;
+    private boolean areMany;
+
+    /** Those of this machine. */
+    public DirtyPages() {
+        this(Path.of("/proc/meminfo"), System::nanoTime);
+    }
+
+    DirtyPages(Path meminfo, LongSupplier nanoClock) {
+        this.meminfo = meminfo;
+        this.nanoClock = nanoClock;
+        this.validUntilNanos = nanoClock.getAsLong();
+    }
+
+    /** False if the kernel does not say. */
+    public boolean areMany() {
+        long nowNanos = nanoClock.getAsLong();
+        if (nowNanos - validUntilNanos >= 0) {
+            validUntilNanos = nowNanos + VALID_NANOS;
+            areMany = kibibytes() >= MANY_KIB;
+        }
+        return areMany;
+    }
+
+    /** The dirty pages, and those that are being written; 0 if unknown. */
+    long kibibytes() {
+        try (InputStream in = new FileInputStream(meminfo.toFile())) {
+            int size = in.readNBytes(text, 0, text.length);
+            Matcher found = FIGURES.matcher(new String(text, 0, size, StandardCharsets.ISO_8859_1));
+            return found.find()
+                    ? Long.parseLong(found.group(1)) + Long.parseLong(found.group(2))
+                    : 0;
+        } catch (IOException unavailable) {
+            return 0;
+        }
+    }
+}
