@@ -114,7 +114,8 @@ class ClusterCommandTest {
 
     /** As docs/emergency.md says of a cluster of which only the witness is left. */
     @Test
-    void shouldBeginAgainWithTheTreeOfTheOnlyMemberThatIsLeft(@TempDir Path fresh) throws Exception {
+    void shouldBeginAgainWithTheTreeOfTheOnlyMemberThatIsLeft(@TempDir Path fresh)
+            throws Exception {
         // given
         create("home");
         write("nodes/node1/qemu-server/100.conf", "cores: 1");
