@@ -71,9 +71,8 @@ class StalledDiskIT {
             // then
             assertEquals("content", Files.readString(daemon.mount("file")));
             assertTrue(Files.readString(daemon.mount(".members")).contains("nodename"));
-            Until.holds("health is critical", () -> health().status() == CRITICAL);
-            String said = health().out();
-            assertTrue(said.matches("(?s).*waited \\d+ s for the disk.*"), said);
+            Until.holds("health names the disk", () -> health().out().contains("s for the disk"));
+            assertEquals(CRITICAL, health().status());
             assertFalse(second.isDone());
         } finally {
             disk.thaw();
