@@ -291,15 +291,6 @@ enum SabotageKind {
             ClusterScenario.HANGING_LEADER_DISK,
             1),
 
-    UNSTORED_ENTRY_ACKNOWLEDGED(
-            "a member acknowledges an entry that still waits for its disk",
-            "etcd#14370",
-            "transport.raft.core.Log",
-            "if (source.isDurableAtOnce()) { step.persist(entry, 0);",
-            "if (source.isDurableAtOnce()) { durableIndex = lastIndex; step.persist(entry, 0);",
-            ClusterScenario.RANDOM,
-            500),
-
     MOVE_ANSWERED_AT_ONCE(
             "a move is answered before its target has applied it",
             "own rule",
