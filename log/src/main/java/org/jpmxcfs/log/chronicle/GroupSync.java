@@ -173,7 +173,7 @@ final class GroupSync {
     private long syncIfDue() {
         long last = lastIndex.getAsLong();
         if (syncedIndex < last) {
-            awaitBatch();
+            task.restWhile(this::isBehind, batchNanos); // the sync then covers further entries
             last = lastIndex.getAsLong();
         }
         long waitNanos =
@@ -189,15 +189,6 @@ final class GroupSync {
         isAsleep = true;
         // An append that came before that did not wake the thread.
         return lastIndex.getAsLong() == last ? waitNanos : 0;
-    }
-
-    /** Lets further entries arrive, which the next sync covers, too. */
-    private void awaitBatch() {
-        long endNanos = System.nanoTime() + batchNanos;
-        // The append that ended the sleep may have left a permit, which ends a wait at once.
-        while (isBehind() && !task.isStopped() && endNanos - System.nanoTime() > 0) {
-            task.rest(endNanos - System.nanoTime());
-        }
     }
 
     /** How long the unsynced entries may still wait; 0 or less if they must be synced now. */

@@ -3,6 +3,7 @@ package org.jpmxcfs.log.util;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Repeats a step in a thread of its own, and rests in between. A step that fails is repeated, too;
@@ -96,6 +97,17 @@ public final class BackgroundTask implements AutoCloseable {
     public void rest(long nanos) {
         if (!isStopped) { // a lock that the step waited for may have used up the last wake
             LockSupport.parkNanos(this, nanos);
+        }
+    }
+
+    /**
+     * Rests this long although it is woken, unless the condition ends. Called by the step, which
+     * {@link #rest} would not hold: the wake that began the step may have left a permit.
+     */
+    public void restWhile(BooleanSupplier condition, long nanos) {
+        long endNanos = System.nanoTime() + nanos;
+        while (condition.getAsBoolean() && !isStopped && endNanos - System.nanoTime() > 0) {
+            rest(endNanos - System.nanoTime());
         }
     }
 

@@ -59,7 +59,7 @@ public final class StallWatch<T> implements AutoCloseable {
     private long look() {
         if (hasBegun) {
             hasBegun = false;
-            awaitNextLook();
+            task.restWhile(() -> true, LOOK_NANOS);
             return 0;
         }
         T call = running.getAndSet(null);
@@ -69,14 +69,6 @@ public final class StallWatch<T> implements AutoCloseable {
         isAsleep = true;
         // A call that began before that did not wake this thread.
         return hasBegun || running.get() != null ? 0 : BackgroundTask.UNTIL_WOKEN;
-    }
-
-    /** The call that ended the sleep may have left a permit, which ends a rest at once. */
-    private void awaitNextLook() {
-        long endNanos = System.nanoTime() + LOOK_NANOS;
-        while (!task.isStopped() && endNanos - System.nanoTime() > 0) {
-            task.rest(endNanos - System.nanoTime());
-        }
     }
 
     @Override
