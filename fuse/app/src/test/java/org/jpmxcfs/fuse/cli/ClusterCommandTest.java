@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -106,10 +107,29 @@ class ClusterCommandTest {
         // when / then
         assertRefused("data directory is in use by the daemon", create("home"));
         assertRefused("data directory is in use by the daemon", cluster("leave", "--to-local"));
+        daemon.close();
+        create("home");
+        daemon = DataDirLock.take(new DataDirectory(dir));
         assertRefused(
                 "data directory is in use by the daemon",
                 cluster("recover", "--force-new-cluster", "--yes"));
         daemon.close();
+    }
+
+    @Test
+    void shouldSendANodeOfACorosyncClusterToPvecmBeforeItsServiceIsStopped() throws Exception {
+        // given
+        byte[] conf = CorosyncConf.fresh("home", SELF).toBytes();
+        write("corosync.conf", new String(conf, StandardCharsets.UTF_8));
+        DataDirLock daemon = DataDirLock.take(new DataDirectory(dir));
+
+        // when
+        CommandRun run = cluster("recover", "--force-new-cluster", "--yes");
+        daemon.close();
+
+        // then
+        assertRefused("a Corosync cluster regains quorum with 'pvecm expected'", run);
+        assertFalse(run.err().contains("--to-local"), run::err);
     }
 
     /** As docs/emergency.md says of a cluster of which only the witness is left. */
@@ -355,7 +375,7 @@ class ClusterCommandTest {
     void shouldRecoverOnlyAMemberThatHasTheTree() throws Exception {
         // when / then
         assertRefused(
-                dir + ": this node is in no cluster, so there is none to recover",
+                dir + ": this node is not a member of a Raft cluster",
                 cluster("recover", "--force-new-cluster", "--yes"));
         create("home");
         MarkFile.join(new DataDirectory(dir).mark());
@@ -375,7 +395,7 @@ class ClusterCommandTest {
 
         // when / then
         assertRefused(
-                "run 'jpmxcfs cluster leave --to-local', then 'jpmxcfs cluster create NAME'",
+                "after an interrupted recovery, see docs/emergency.md#quorum-is-lost-permanently",
                 cluster("recover", "--force-new-cluster", "--yes"));
         assertEquals(0, cluster("leave", "--to-local", "--node=node1").status());
         assertEquals(0, create("home").status());

@@ -35,13 +35,21 @@ public record ForcedNewCluster(
         long lastIndex,
         long committedIndex,
         Optional<Instant> lastTime) {
-    /** Checks that it is possible, and changes nothing. */
-    public static ForcedNewCluster of(DataDirectory data) throws IOException {
+    /**
+     * Refuses a node that is no Raft member; this needs no lock. An interrupted recovery leaves a
+     * node that looks like one of a Corosync cluster, so the message fits both.
+     */
+    public static void requireMember(DataDirectory data) throws IOException {
         if (!NodeState.isMember(data)) {
             throw new UserException(
-                    "%s: this node is in no cluster, so there is none to recover; if an earlier recovery was interrupted, run 'jpmxcfs cluster leave --to-local', then 'jpmxcfs cluster create NAME'"
+                    "%s: this node is not a member of a Raft cluster; a Corosync cluster regains quorum with 'pvecm expected'; for that, or after an interrupted recovery, see docs/emergency.md#quorum-is-lost-permanently"
                             .formatted(data));
         }
+    }
+
+    /** Checks that it is possible, and changes nothing. */
+    public static ForcedNewCluster of(DataDirectory data) throws IOException {
+        requireMember(data);
         ClusterFiles files = ClusterFiles.in(data);
         ClusterIdentity old = files.load();
         if (old.kind() != Kind.NODE) {

@@ -364,10 +364,11 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "recover",
             description = {
-                "Create a new cluster from this member after a majority was lost permanently.",
+                "Create a new Raft cluster from this member after a majority was lost permanently.",
                 "Stop the service first. Use the surviving member for which 'jpmxcfs journal stat'"
                         + " shows the highest last term, and among those the highest last index; the"
-                        + " other nodes then join as new members."
+                        + " other nodes then join as new members.",
+                "With Corosync, run 'pvecm expected' instead."
             },
             footer = "  jpmxcfs cluster recover --force-new-cluster")
     void recover(
@@ -380,6 +381,7 @@ public final class ClusterCommand extends CommandGroup {
             @Mixin DataDirOption dataDir,
             @Mixin JsonOption json)
             throws IOException {
+        ForcedNewCluster.requireMember(dataDir.directory()); // before it asks to stop the service
         dataDir.locked(data -> recover(data, yes, json));
     }
 
