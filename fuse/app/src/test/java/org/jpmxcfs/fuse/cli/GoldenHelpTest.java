@@ -75,6 +75,8 @@ class GoldenHelpTest {
             "demo /tmp/demo",
             "remove",
             "backup",
+            "tail -f",
+            "mount /nonexistent/dir /nonexistent/data",
             "status --jsn",
             "status a b",
             "umount /nonexistent/dir",

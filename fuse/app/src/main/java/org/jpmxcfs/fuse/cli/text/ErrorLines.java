@@ -56,6 +56,13 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
                 unmatched.isUnknownOption() ? "option" : wantsCommand ? "command" : "argument";
         String word = unmatched.getUnmatched().get(0);
         String line = "unknown " + kind + " '" + word + "'";
+        String name = trouble.getCommandLine().getCommandSpec().qualifiedName();
+        if (name.equals("jpmxcfs") && word.equals("tail")) {
+            return line + " (did you mean 'log --follow' or 'journal tail'?)";
+        }
+        if (name.equals("jpmxcfs mount") && !unmatched.isUnknownOption()) {
+            return line + " (did you mean '--data-dir=" + word + "'?)";
+        }
         List<String> nested = nestedCommands(trouble.getCommandLine(), word);
         List<String> alike = nested.isEmpty() ? closest(word, unmatched.getSuggestions()) : nested;
         return alike.isEmpty()
