@@ -166,6 +166,10 @@ public final class LocalSequencer implements Sequencer {
     }
 
     private Outcome failed(Throwable cause) {
+        if (cause instanceof JournalException known
+                && known.reason() == JournalException.Reason.FAILED) {
+            return stopped(known.getMessage(), cause); // it names the journal and the remedy
+        }
         return stopped(
                 "the journal failed: " + reason(cause) + "; restart once that is fixed", cause);
     }

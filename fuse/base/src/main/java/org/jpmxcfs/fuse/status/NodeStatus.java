@@ -240,7 +240,10 @@ public record NodeStatus(
         } else {
             add(troubles, "", trouble); // an observer records nothing, while pmxcfs serves
         }
-        if (journal != null) {
+        // The reason for refused changes may quote the journal's error.
+        if (journal != null
+                && isSaid(journal.lastError)
+                && troubles.stream().noneMatch(said -> said.contains(journal.lastError))) {
             add(troubles, "journal: ", journal.lastError);
         }
         if (database != null) {

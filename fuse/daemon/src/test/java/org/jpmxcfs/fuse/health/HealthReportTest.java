@@ -35,6 +35,23 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldNameAFailureOfTheJournalOnce() throws Exception {
+        add("{'quorate':false,'trouble':'it failed: EIO','journal':{'lastError':'EIO'}}");
+
+        assertEquals(
+                List.of(new Finding(Level.CRITICAL, "changes are refused: it failed: EIO")),
+                report.findings());
+    }
+
+    @Test
+    void shouldAdviseAMemberThatNoOtherMemberAnswers() throws Exception {
+        add("{'quorate':false,'cluster':{'quorate':false,'trouble':''},'members':[]}");
+
+        String text = report.findings().toString();
+        assertTrue(text.contains("docs/nodes.md#let-a-member-join-again"), text);
+    }
+
+    @Test
     void shouldRaiseNoAlarmForADirectoryThatIsComparedAndCannotBeRead() throws Exception {
         add("{'quorate':true,'baseline':{'directory':'/x','trouble':'/x does not exist'}}");
 
