@@ -117,6 +117,11 @@ public final class HealthReport {
         }
         if (status.order().cluster() instanceof RaftStatus raft) {
             addLastDay(raft);
+            if (Boolean.FALSE.equals(status.quorate()) && status.order().members().isEmpty()) {
+                add(
+                        Level.WARNING,
+                        "no member has sent this node the tree yet: start the others; if they have removed this node or run 'cluster recover', see docs/nodes.md#let-a-member-join-again");
+            }
         }
         if (status.tree() != null && status.tree().hasUnknownChecksum()) {
             addUnknownChecksum(status.order());

@@ -65,12 +65,14 @@ public final class Facts {
     }
 
     /**
-     * Prints a table for people, with a line for each record.
+     * Prints a table for people, with a line for each record; nothing without records.
      *
      * @param columns the fields to show; those that no record has are left out
      */
     public static void printTable(List<? extends Record> rows, PrintWriter out, String... columns) {
-        table(rows.stream().map(StatusJson::tree).toList(), List.of(columns)).print(out);
+        if (!rows.isEmpty()) {
+            table(rows.stream().map(StatusJson::tree).toList(), List.of(columns)).print(out);
+        }
     }
 
     private static TextTable table(List<ObjectNode> rows, List<String> columns) {

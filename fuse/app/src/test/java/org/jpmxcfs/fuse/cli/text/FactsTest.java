@@ -42,6 +42,16 @@ class FactsTest {
 
     private record Link(@Measured(Unit.MICROS) long roundTripMicros) {}
 
+    /** A member that waits for the tree of its cluster knows no members. */
+    @Test
+    void shouldPrintNoTableWithoutRows() {
+        StringWriter text = new StringWriter();
+
+        Facts.printTable(List.<Node>of(), new PrintWriter(text), "node", "quorate");
+
+        assertEquals("", text.toString());
+    }
+
     @ParameterizedTest
     @CsvSource({"0, -", "412, 412 µs", "3940, 3.9 ms", "9990, 10 ms", "36391, 36 ms"})
     void shouldRoundARoundTripForPeopleOnly(long micros, String expected) {
