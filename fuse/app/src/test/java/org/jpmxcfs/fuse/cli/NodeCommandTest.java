@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.cli;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -459,6 +467,79 @@ class NodeCommandTest {
     }
 
     @Test
+    void shouldReplaceAnEmptyFileAndEachKindOfBackup() throws Exception {
+        // given
+        change(old, GUEST, "memory: 1024");
+        Files.createFile(archive);
+
+        // when each replaces the one before it
+        backUp();
+        backUpEncrypted();
+        Files.write(archive, Arrays.copyOf(Files.readAllBytes(archive), 100)); // an aborted copy
+        backUp();
+        byte[] earlier = Files.readAllBytes(archive);
+        Path link = Files.createSymbolicLink(dir.resolve("latest"), archive);
+        requireSuccess(backUpWith(link.toString(), "--unencrypted"));
+
+        // then
+        assertArrayEquals(earlier, Files.readAllBytes(archive));
+        assertFalse(Files.isSymbolicLink(link));
+        requireSuccess(run("node", "show", link.toString(), "--root=" + old));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-----BEGIN PRIVATE KEY-----", "0\u0082 a key in DER", "x"})
+    void shouldReplaceNoFileOfAnotherFormat(String text) throws Exception {
+        // given
+        change(old, GUEST, "memory: 1024");
+        Files.writeString(archive, text, StandardCharsets.ISO_8859_1);
+        Path compressed = dir.resolve("other.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(compressed))) {
+            Files.copy(archive, out);
+        }
+
+        // when / then
+        for (Path file : List.of(archive, compressed, data(old).database())) {
+            byte[] before = Files.readAllBytes(file);
+            requireRefusal("is not a backup", backUpWith(file.toString(), "--unencrypted"));
+            assertArrayEquals(before, Files.readAllBytes(file));
+        }
+    }
+
+    @Test
+    void shouldReplaceNeitherASpecialFileNorALinkToAnOpenFile() throws Exception {
+        // given a link like /dev/stdout, while the output is redirected to a new file
+        change(old, GUEST, "memory: 1024");
+        Path socket = dir.resolve("socket");
+        Path link = dir.resolve("stdout");
+        Process writer =
+                new ProcessBuilder("cat").redirectOutput(dir.resolve("output").toFile()).start();
+        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            server.bind(UnixDomainSocketAddress.of(socket));
+            Files.createSymbolicLink(link, Path.of("/proc/" + writer.pid() + "/fd/1"));
+
+            // when / then
+            for (Path file : List.of(socket, link)) {
+                String reason = file + " is a device or a stream";
+                requireRefusal(reason, backUpWith(file.toString(), "--unencrypted"));
+                requireRefusal(reason, CommandRun.on(data(old), "db", "export", file.toString()));
+                assertFalse(Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS));
+            }
+        } finally {
+            writer.destroy();
+        }
+    }
+
+    @Test
+    void shouldSayThatAFileIsNoDirectory() throws Exception {
+        change(old, GUEST, "memory: 1024");
+        String reason = passphrase + " is not a directory";
+
+        requireRefusal(reason, backUpWith("--to=" + passphrase, "--unencrypted"));
+        requireRefusal(reason, CommandRun.on(data(old), "pull", passphrase.toString()));
+    }
+
+    @Test
     void shouldNotIgnoreAPassphrase() throws Exception {
         change(old, GUEST, "memory: 1024");
         CommandRun refused =
@@ -648,6 +729,11 @@ class NodeCommandTest {
     private static CommandRun requireSuccess(CommandRun run) {
         assertEquals(0, run.status(), run::toString);
         return run;
+    }
+
+    private static void requireRefusal(String reason, CommandRun run) {
+        assertEquals(1, run.status(), run::toString);
+        assertTrue(run.err().contains(reason), run::toString);
     }
 
     private static DataDirectory data(Path machine) {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
@@ -26,6 +27,10 @@ import org.jpmxcfs.transport.pki.CmsReader;
  */
 public final class ArchiveReader implements AutoCloseable {
     private static final int ENCRYPTED = 0x30; // the first byte of a CMS message
+
+    /** How an encrypted archive begins: a sequence, and the OID of CMS's AuthEnvelopedData. */
+    private static final byte[] ENCRYPTED_START =
+            HexFormat.of().parseHex("3080" + "060b2a864886f70d0109100117");
 
     private final String origin;
     private final InputStream source;
@@ -53,6 +58,21 @@ public final class ArchiveReader implements AutoCloseable {
         int first = buffered.read();
         buffered.reset();
         return first == ENCRYPTED;
+    }
+
+    /** Whether a file begins like an archive. This needs no key, and the rest may be damaged. */
+    public static boolean isArchive(Path file) throws IOException {
+        try (InputStream source = buffered(Files.newInputStream(file))) {
+            if (isEncrypted(source)) {
+                return Arrays.equals(source.readNBytes(ENCRYPTED_START.length), ENCRYPTED_START);
+            }
+            try (InputStream plain = new GZIPInputStream(source)) {
+                Optional<Tar.Reader.Header> first = new Tar.Reader(plain).next();
+                return first.isPresent() && first.get().name().equals(Manifest.NAME);
+            } catch (IOException otherFormat) {
+                return false;
+            }
+        }
     }
 
     /** Opens a {@link #buffered} archive, which is closed with the reader. */

@@ -45,6 +45,7 @@ class ClusterCommandsIT {
         Files.writeString(mount.resolve("storage.cfg"), "dir: local\n");
         Files.createDirectories(mount.resolve("nodes/node9/qemu-server"));
         Path token = daemon.beside("token");
+        Files.createFile(token); // as mktemp does
         daemon.run("cluster", "invite", "node3", mount + "", "--out=" + token).requireSuccess();
         CommandRun moved = daemon.run("cluster", "move-leader", mount + "");
         CommandRun invited = daemon.run("cluster", "invite", "node2", mount + "");

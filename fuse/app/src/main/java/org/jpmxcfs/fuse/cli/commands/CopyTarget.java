@@ -23,7 +23,7 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
     static CopyTarget of(Path into, String treePath) throws IOException {
         boolean isDatabase =
                 treePath.isEmpty() && into.toString().endsWith(".db") && !Files.isDirectory(into);
-        Path location = isDatabase ? OutputFile.ofDatabase(into) : OutputFile.outside(into);
+        Path location = isDatabase ? OutputFile.ofDatabase(into) : OutputFile.ofDirectory(into);
         return new CopyTarget(location, treePath, isDatabase);
     }
 

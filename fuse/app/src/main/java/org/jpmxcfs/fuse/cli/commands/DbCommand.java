@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "db",
         description = "Copy, replace, edit or check the database config.db.",
-        footer = "  jpmxcfs db export /root/config.db")
+        footer = "  jpmxcfs db export /root/backup.db")
 public final class DbCommand extends CommandGroup {
     private static final long NEWEST = -1;
 
@@ -68,12 +68,12 @@ public final class DbCommand extends CommandGroup {
                         + " acknowledged before it began.",
                 "Another form of 'jpmxcfs db export'; it fails if the journal is damaged."
             },
-            footer = "  jpmxcfs db backup /root/config.db")
+            footer = "  jpmxcfs db backup /root/backup.db")
     void backup(
             @Mixin NodeDirOption dataDir,
             @Parameters(
                             paramLabel = "FILE",
-                            description = "The new file, mode 0600; an existing one is replaced.")
+                            description = "The new file, mode 0600; it may replace a database.")
                     Path file,
             @Mixin JsonOption json)
             throws IOException {
@@ -143,12 +143,12 @@ public final class DbCommand extends CommandGroup {
                 "Works while either of them runs, and after a crash. It has every acknowledged"
                         + " change, unless it warns that the journal is damaged."
             },
-            footer = "  jpmxcfs db export /root/config.db")
+            footer = "  jpmxcfs db export /root/backup.db")
     void export(
             @Mixin NodeDirOption dataDir,
             @Parameters(
                             paramLabel = "FILE",
-                            description = "The new file, mode 0600; an existing one is replaced.")
+                            description = "The new file, mode 0600; it may replace a database.")
                     Path file,
             @Mixin JsonOption json)
             throws IOException {
@@ -210,7 +210,7 @@ public final class DbCommand extends CommandGroup {
                         + " be restored."
             },
             footer = {
-                "  jpmxcfs db import /root/config.db",
+                "  jpmxcfs db import /root/backup.db",
                 "  jpmxcfs db import --accept-edits /var/lib/pve-cluster/config.db.edited"
             })
     void importFrom(

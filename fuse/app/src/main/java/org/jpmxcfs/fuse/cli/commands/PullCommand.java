@@ -75,7 +75,8 @@ public final class PullCommand extends PrintingCommand {
         DataDirectory data = dataDir.withJournal();
         List<String> patterns = patterns(excluded);
         GitPull pull =
-                GitPull.into(OutputFile.outside(directory), (json.isWanted() ? err : out)::println);
+                GitPull.into(
+                        OutputFile.ofDirectory(directory), (json.isWanted() ? err : out)::println);
         GitFetch fetch = pull.fetch(patterns, patterns(included));
         try (OpenPast past = OpenPast.of(data)) {
             long index = fetch(fetch, past);

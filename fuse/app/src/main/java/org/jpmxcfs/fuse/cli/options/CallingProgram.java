@@ -40,22 +40,38 @@ final class CallingProgram {
     private CallingProgram() {}
 
     static boolean isScript() {
-        return isScript(
-                Stream.iterate(
-                                ProcessHandle.current().parent(),
-                                Optional::isPresent,
-                                child -> child.flatMap(ProcessHandle::parent))
-                        .flatMap(process -> process.flatMap(CallingProgram::read).stream())
-                        .toList());
+        return isScript(ancestors());
     }
 
     /** Judges ancestors, the parent first. */
     static boolean isScript(List<Ancestor> ancestors) {
+        return nearest(ancestors) == Kind.SCRIPT;
+    }
+
+    static boolean isInteractiveShell() {
+        return isInteractiveShell(ancestors());
+    }
+
+    /** Whether there is evidence of a person. Below wrappers alone, there is none. */
+    static boolean isInteractiveShell(List<Ancestor> ancestors) {
+        return nearest(ancestors) == Kind.PERSON;
+    }
+
+    private static List<Ancestor> ancestors() {
+        return Stream.iterate(
+                        ProcessHandle.current().parent(),
+                        Optional::isPresent,
+                        child -> child.flatMap(ProcessHandle::parent))
+                .flatMap(process -> process.flatMap(CallingProgram::read).stream())
+                .toList();
+    }
+
+    private static Kind nearest(List<Ancestor> ancestors) {
         return ancestors.stream()
                 .map(CallingProgram::kindOf)
                 .filter(kind -> kind != Kind.WRAPPER)
                 .findFirst()
-                .equals(Optional.of(Kind.SCRIPT));
+                .orElse(Kind.WRAPPER);
     }
 
     private static Kind kindOf(Ancestor process) {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cli.options;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -10,16 +11,30 @@ import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.Backups;
 
-/** Checks where a command may write a copy of the tree. */
+/**
+ * Checks the path to which a command writes its result.
+ *
+ * <p>A command replaces only a regular file that is empty or has the format of its result. A
+ * symbolic link to such a file is replaced itself, and that file stays.
+ */
 public final class OutputFile {
     private OutputFile() {}
 
-    /** The absolute path of a file to write, which must not become part of the tree. */
-    public static Path of(Path given) throws UserException {
+    /** Recognizes the files that a command writes. */
+    @FunctionalInterface
+    public interface Format {
+        boolean matches(Path regularFile) throws IOException;
+    }
+
+    /**
+     * The absolute path of a file that may be written.
+     *
+     * @param noun what the command writes, such as "backup"
+     */
+    public static Path of(Path given, String noun, Format format) throws IOException {
         Path file = outside(given);
         if (Files.isDirectory(file)) {
-            throw new UserException(
-                    file + " is a directory; name a file in it, such as " + file.resolve("x.db"));
+            throw new UserException(file + " is a directory; name a file in it");
         }
         Path directory = file.getParent();
         if (!Files.isDirectory(directory)) {
@@ -27,28 +42,52 @@ public final class OutputFile {
                     "%s: there is no directory %s; if it is on a share, mount that, otherwise make it with 'mkdir -p %s'"
                             .formatted(file, directory, directory));
         }
+        if (!Files.exists(file)) {
+            return file;
+        }
+        if (!Files.isRegularFile(file) || isDescriptor(file)) {
+            throw new UserException(
+                    "%s is a device or a stream, and the %s would replace it; name a regular file, or - if --help offers it for standard output"
+                            .formatted(file, noun));
+        }
+        if (Files.size(file) > 0 && !format.matches(file)) {
+            throw new UserException(
+                    "%s exists and is not a %s; name another file, or move it away"
+                            .formatted(file, noun));
+        }
         return file;
+    }
+
+    /** Whether an existing path leads through {@code /proc}, as {@code /dev/stdout} does. */
+    private static boolean isDescriptor(Path file) throws IOException {
+        Path directory = file.getParent().toRealPath();
+        return directory.startsWith("/proc")
+                || (Files.isSymbolicLink(file)
+                        && isDescriptor(directory.resolve(Files.readSymbolicLink(file))));
     }
 
     /** The absolute path of a database to write; it may only replace one that no daemon uses. */
     public static Path ofDatabase(Path given) throws IOException {
-        Path file = of(given);
+        Path file = of(given, "database", Backups::canReplace);
         DataDirectory around = new DataDirectory(file.getParent());
         if (file.equals(around.database()) && DataDirLock.isTaken(around)) {
             throw new UserException(
                     file + " is the database of a running daemon; name another file");
         }
-        if (!Backups.canReplace(file)) {
-            throw new UserException(
-                    file + " exists and is not a database; name another file, or move it away");
-        }
         return file;
     }
 
-    /**
-     * The absolute path of a file or directory to write, which must not become part of the tree.
-     */
-    public static Path outside(Path given) throws UserException {
+    /** The absolute path of a directory to write into, which need not exist yet. */
+    public static Path ofDirectory(Path given) throws UserException {
+        Path directory = outside(given);
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(directory)) {
+            throw new UserException(directory + " is not a directory; name a directory");
+        }
+        return directory;
+    }
+
+    /** The absolute path of a file or directory, which must not become part of the tree. */
+    private static Path outside(Path given) throws UserException {
         Path place = given.toAbsolutePath().normalize();
         Optional<Path> mount = MountPoints.holding(place);
         if (mount.isPresent()) {

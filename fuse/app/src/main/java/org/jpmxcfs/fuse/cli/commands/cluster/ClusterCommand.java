@@ -2,7 +2,7 @@ package org.jpmxcfs.fuse.cli.commands.cluster;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,6 +155,7 @@ public final class ClusterCommand extends CommandGroup {
             })
     static final class Invite extends PrintingCommand {
         private static final Path STANDARD_OUTPUT = Path.of("-");
+        private static final int TOKEN_FILE_BYTES_MAX = 4096;
 
         @Parameters(index = "0", paramLabel = "NODE", description = "Name of the new node.")
         private String node;
@@ -175,7 +176,7 @@ public final class ClusterCommand extends CommandGroup {
                 defaultValue = "-",
                 showDefaultValue = Visibility.NEVER,
                 description =
-                        "Write the token to this new file, which only its owner can read (default:"
+                        "Write the token to this file, which only its owner can read (default:"
                                 + " print it).")
         private Path file;
 
@@ -209,7 +210,9 @@ public final class ClusterCommand extends CommandGroup {
                     new PlannedInvitation(live.status(), live.files(), node, kinds.wanted());
             boolean isPrinted = file.equals(STANDARD_OUTPUT);
             if (!isPrinted) {
-                createPrivate(OutputFile.of(file));
+                Path target = OutputFile.of(file, "token", Invite::holdsToken);
+                Files.deleteIfExists(target); // others may have it open, or may read it
+                Files.createFile(target, FileTree.OWNER_FILE);
             }
             Token opened = invitation.open(valid);
             String token = opened.toText();
@@ -254,12 +257,15 @@ public final class ClusterCommand extends CommandGroup {
                             LoopbackPort.free(ports));
         }
 
-        private static void createPrivate(Path file) throws IOException {
+        private static boolean holdsToken(Path file) throws IOException {
+            if (Files.size(file) > TOKEN_FILE_BYTES_MAX) {
+                return false;
+            }
             try {
-                Files.createFile(file, FileTree.OWNER_FILE);
-            } catch (FileAlreadyExistsException taken) {
-                throw new UserException(
-                        file + " exists already; remove the file, or give another --out", taken);
+                Token.parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+                return true;
+            } catch (UserException other) {
+                return false;
             }
         }
     }

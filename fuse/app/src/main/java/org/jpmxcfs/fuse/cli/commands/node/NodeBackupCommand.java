@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.backup.ArchiveReader;
 import org.jpmxcfs.fuse.backup.ArchiveRotation;
 import org.jpmxcfs.fuse.backup.ArchiveWriter;
 import org.jpmxcfs.fuse.backup.BackupRecord;
@@ -28,6 +29,7 @@ import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cli.options.PassphraseOption;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -60,7 +62,7 @@ final class NodeBackupCommand extends PrintingCommand {
     @Parameters(
             paramLabel = "FILE|-",
             arity = "0..1",
-            description = "The backup, or - for standard output; an existing file is replaced.")
+            description = "The backup, or - for standard output; an earlier backup is replaced.")
     private Path file;
 
     @Option(
@@ -190,12 +192,16 @@ final class NodeBackupCommand extends PrintingCommand {
             throw misuse("--keep: give a number from 1");
         }
         if (directory != null) {
-            directory = OutputFile.outside(directory);
+            directory = OutputFile.ofDirectory(directory);
             MountPoints.requireMounted(directory, root.resolve(FSTAB));
         }
         if (isKept()) {
             MountPoints.requireMounted(file.toAbsolutePath().normalize(), root.resolve(FSTAB));
-            file = OutputFile.of(file);
+            file = OutputFile.of(file, "backup", ArchiveReader::isArchive);
+            if (Files.exists(file) && Files.size(file) > 0) {
+                // On a new machine, 'node backup FILE' is one word away from 'node restore FILE'.
+                YesOption.askIfInteractive("Replace the backup " + file + "?");
+            }
         }
     }
 

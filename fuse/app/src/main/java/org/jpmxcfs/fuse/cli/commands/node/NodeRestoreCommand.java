@@ -112,7 +112,7 @@ final class NodeRestoreCommand extends PrintingCommand {
     protected void run() throws IOException {
         if (into != null) {
             requireAlone("--into", "--key", "--passphrase-file", "--yes", "--json");
-            unpack(OutputFile.outside(into));
+            unpack(OutputFile.ofDirectory(into));
             return;
         }
         if (newCluster != null && !CorosyncConf.isClusterName(newCluster)) {
