@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,9 @@ class ManualIT {
     private void typeAndCompare(Path page, List<Example> examples, Likeness likeness)
             throws IOException {
         assertFalse(examples.isEmpty(), page + " has no example");
+        if (examples.stream().anyMatch(example -> example.command().startsWith("pvecm "))) {
+            Prerequisites.requireProgram("corosync", "corosync");
+        }
         List<String> lines = Files.readAllLines(page);
         isMountForObserver = Pages.isForObserver(page) && !HAS_PEER;
         Path preparation = Pages.preparation(page);
