@@ -11,7 +11,7 @@ corosync_conf() {
     echo '}'
 }
 
-# What Proxmox's pvecm does to Corosync and to the tree. Like the original, it waits some time for its lock.
+# What Proxmox's pvecm does to Corosync and to the tree.
 pvecm() {
     case $* in
         expected*) corosync-quorumtool -e "$2" ;;
@@ -21,8 +21,9 @@ pvecm() {
     esac
 }
 
+# Fails unless the node gets the cluster's lock, which needs quorum.
 replace_conf() {
-    timeout 10 bash -c 'until mkdir -p /etc/pve/priv/lock/file-corosync_conf; do sleep 0.1; done' 2>/dev/null &&
+    timeout 60 bash -c 'until mkdir -p /etc/pve/priv/lock/file-corosync_conf; do sleep 0.1; done' 2>/dev/null &&
         rmdir /etc/pve/priv/lock/file-corosync_conf &&
         corosync_conf "$@" >/etc/pve/corosync.conf.new &&
         mv /etc/pve/corosync.conf.new /etc/pve/corosync.conf

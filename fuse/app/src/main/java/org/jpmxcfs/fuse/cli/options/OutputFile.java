@@ -47,7 +47,7 @@ public final class OutputFile {
         }
         if (!Files.isRegularFile(file) || isDescriptor(file)) {
             throw new UserException(
-                    "%s is a device or a stream, and the %s would replace it; name a regular file, or - if --help offers it for standard output"
+                    "%s is a device or a stream, and the %s would replace it; name a regular file ('node backup' and 'cluster invite' take - for standard output)"
                             .formatted(file, noun));
         }
         if (Files.size(file) > 0 && !format.matches(file)) {
