@@ -109,6 +109,8 @@ class SystemdIT {
         assertTrue(locked.matches("VmLck:\\s+[1-9]\\d* kB\n"), locked);
         String mounted = run("journalctl", "-u", UNIT, "-p", "6..6", "-o", "cat").out();
         assertTrue(mounted.contains("/etc/pve: mounted"), mounted);
+        String ofAlias = run("journalctl", "-u", "pve-cluster", "-o", "cat").out();
+        assertTrue(ofAlias.contains("/etc/pve: mounted"), ofAlias);
         assertEquals("", run("journalctl", "-u", UNIT, "-p", "3", "-o", "cat", "-q").out());
         String[] reports = {"journalctl", "-t", "jpmxcfs", "--facility=authpriv", "-o", "cat"};
         Until.holds(
