@@ -179,8 +179,14 @@ public record NodeStatus(
             String lastError,
             String mended) {}
 
-    /** The IPC service for Proxmox's tools, and its requests since the start. */
-    public record Ipc(String service, long answered, long refused) {}
+    /**
+     * The IPC service for Proxmox's tools, and its requests since the start.
+     *
+     * @param trouble why clients cannot connect; normally null
+     */
+    public record Ipc(String service, long answered, long refused, String trouble) {
+        public static final Ipc NONE = new Ipc("", 0, 0, null);
+    }
 
     /** Changes that will be undone unless they are confirmed, begun by a user on a node. */
     public record Trial(
@@ -275,6 +281,7 @@ public record NodeStatus(
                     journal.archiveTrouble);
             add(notes, "the view of the history is not up to date: ", journal.viewTrouble);
         }
+        add(notes, "", ipc == null ? null : ipc.trouble);
         add(notes, "", historyProcess == null ? null : historyProcess.trouble);
         add(notes, "", audit == null ? null : audit.trouble);
         add(notes, "", mail == null ? null : mail.trouble);

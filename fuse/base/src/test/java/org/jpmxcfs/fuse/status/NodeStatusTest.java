@@ -233,7 +233,7 @@ class NodeStatusTest {
                 new Journal(
                         1, 2, 3, 4, 5, 0, 6, 7L, 8L, 11L, 12L, 13L, 9, 10L, "", "", "", "", "", ""),
                 new Database(1, 2, 3, true, 4, 5, 6, 7L, "", ""),
-                new Ipc("s", 1, 2),
+                new Ipc("s", 1, 2, null),
                 null,
                 null,
                 new Audit("/dev/log", 2, ""),

@@ -421,7 +421,7 @@ final class NodeServices extends NodePart {
                 storage.treeStatus(),
                 storage.journalStatus(runMillis, report.viewTrouble()),
                 storage.databaseStatus(runMillis),
-                tools.map(ToolsServer::status).orElse(new NodeStatus.Ipc("", 0, 0)),
+                tools.map(ToolsServer::status).orElse(NodeStatus.Ipc.NONE),
                 trialStatus(),
                 report.baseline(),
                 report.audit(),

@@ -28,6 +28,7 @@ final class ToolsServer implements AutoCloseable {
     private String name = ""; // of the IPC service; empty if there is to be none
     private IpcService service;
     private volatile QbServer server; // null while no clients are served
+    private volatile String startTrouble; // normally null
 
     /** Archives the samples of all nodes from now on. */
     void archive(StatusEntries entries) {
@@ -51,17 +52,23 @@ final class ToolsServer implements AutoCloseable {
         try {
             server = QbServer.start(config, service).orElse(null);
         } catch (IOException reason) {
-            LOG.warn(
-                    "{}; this mount works, but Proxmox's tools cannot reach it by IPC",
-                    reason.getMessage());
+            startTrouble =
+                    reason.getMessage()
+                            + "; this mount works, but Proxmox's tools cannot reach it by IPC";
+            LOG.warn(startTrouble);
         }
     }
 
     /** The present status. */
     NodeStatus.Ipc status() {
-        return server == null
-                ? new NodeStatus.Ipc("", 0, 0)
-                : new NodeStatus.Ipc(name, service.answeredCount(), service.refusedCount());
+        QbServer present = server;
+        return present == null
+                ? new NodeStatus.Ipc("", 0, 0, startTrouble)
+                : new NodeStatus.Ipc(
+                        name,
+                        service.answeredCount(),
+                        service.refusedCount(),
+                        present.trouble().orElse(null));
     }
 
     /** Disconnects the clients and takes no further ones. */

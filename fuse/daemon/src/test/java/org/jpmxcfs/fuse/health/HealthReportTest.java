@@ -115,6 +115,13 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldWarnWhileIpcClientsCannotConnect() throws Exception {
+        add("{'quorate':true,'ipc':{'service':'pve2','trouble':'IPC: no room'}}");
+
+        assertEquals(List.of(new Finding(Level.WARNING, "IPC: no room")), report.findings());
+    }
+
+    @Test
     void shouldWarnWhenTheLogServerTakesNoMessages() throws Exception {
         add(
                 "{'quorate':true,'audit':{'socket':'/dev/log','index':5,"

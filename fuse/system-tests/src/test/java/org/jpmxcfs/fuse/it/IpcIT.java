@@ -195,6 +195,7 @@ class IpcIT {
             second.startInForeground("--ipc-service", ServingNode.SERVICE);
             Files.writeString(second.mount("x"), "y");
             assertEquals("", second.status().ipc().service());
+            assertTrue(second.status().notes().toString().contains("IPC: cannot serve"));
             assertEquals(ServingNode.SERVICE, node.status().ipc().service());
             String log = second.foregroundErr();
             assertEquals(1, log.lines().filter(line -> line.contains("WARN")).count(), log);

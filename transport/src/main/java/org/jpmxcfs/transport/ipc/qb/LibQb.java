@@ -76,7 +76,7 @@ public interface LibQb {
         int call(@intptr_t long connection, int uid, int gid);
     }
 
-    /** Called for a connection that is freed. */
+    /** Called for a connection that is established, or freed. */
     interface ConnectionEvent {
         @Delegate
         void call(@intptr_t long connection);

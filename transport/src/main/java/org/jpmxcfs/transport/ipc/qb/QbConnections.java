@@ -3,7 +3,10 @@ package org.jpmxcfs.transport.ipc.qb;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import jnr.ffi.Pointer;
 import org.jpmxcfs.transport.RareWarnings;
 import org.jpmxcfs.transport.ipc.ChunkedAnswers;
@@ -45,6 +48,8 @@ final class QbConnections {
     private static final int BUFFER_BYTES_MIN = 64 << 10;
     private static final String TOO_LARGE =
             "IPC: the answer to request %d is larger than the %d bytes that a client takes (EMSGSIZE): ask for less, or read the files of the mount";
+    private static final String NO_BUFFERS =
+            "IPC: a client could not connect: each needs 3 MiB in /dev/shm, and file descriptors of the daemon; check 'df /dev/shm' and the daemon's limit of open files";
     private static final Connected ENDING = new Connected(null, 0);
 
     /** A client chooses the size of its buffer. That of Proxmox's tools has 1 MiB. */
@@ -62,13 +67,12 @@ final class QbConnections {
     private ByteBuffer answer; // reused for each
     private final LibQb.ConnectionAccept accept = this::accept;
     private final LibQb.MessageProcess process = this::process;
-    // Also called for rejected connections, which are not in the map.
-    private final LibQb.ConnectionEvent destroyed =
-            connection -> {
-                clients.remove(connection);
-                chunks.discard(connection);
-            };
+    private final LibQb.ConnectionEvent created = this::onCreated;
+    private final LibQb.ConnectionEvent destroyed = this::onDestroyed;
     private final Pointer handlers;
+    private long rejected; // the connection that libqb destroys next; 0 for none
+    private final Set<Long> established = new HashSet<>();
+    private volatile Optional<String> trouble = Optional.empty();
 
     private record Connected(Client client, int messageBytesMax) {}
 
@@ -81,7 +85,7 @@ final class QbConnections {
         handlers =
                 Native.pointers(
                         Native.function(LibQb.ConnectionAccept.class, accept),
-                        null,
+                        Native.function(LibQb.ConnectionEvent.class, created),
                         Native.function(LibQb.MessageProcess.class, process),
                         null,
                         Native.function(LibQb.ConnectionEvent.class, destroyed));
@@ -92,7 +96,18 @@ final class QbConnections {
         return handlers;
     }
 
+    /** Why the newest client with permission could not connect; normally empty. Any thread. */
+    Optional<String> trouble() {
+        return trouble;
+    }
+
     private int accept(long connection, int uid, int gid) {
+        int verdict = admit(connection, uid, gid);
+        rejected = verdict == ACCEPTED ? 0 : connection;
+        return verdict;
+    }
+
+    private int admit(long connection, int uid, int gid) {
         try {
             Access access = Access.of(uid, gid, config.readersGid());
             if (access == Access.REFUSED) {
@@ -100,7 +115,7 @@ final class QbConnections {
                 return REJECTED;
             }
             if (clients.size() >= config.connectionsMax()) {
-                warnings.warn("limit", "IPC: client refused, " + clients.size() + " are connected");
+                report("limit", "IPC: client refused, " + clients.size() + " are connected");
                 return REJECTED;
             }
             boolean hasStats = qb.qb_ipcs_connection_stats_get(connection, stats, 0) == 0;
@@ -112,6 +127,26 @@ final class QbConnections {
             LOG.error("IPC: accepting a connection failed", broken);
             return REJECTED;
         }
+    }
+
+    private void onCreated(long connection) {
+        established.add(connection);
+        trouble = Optional.empty();
+    }
+
+    /** libqb reports a failure to create the buffers only by omitting {@link #onCreated}. */
+    private void onDestroyed(long connection) {
+        clients.remove(connection);
+        chunks.discard(connection);
+        if (!established.remove(connection) && connection != rejected) {
+            report(NO_BUFFERS, NO_BUFFERS);
+        }
+        rejected = 0;
+    }
+
+    private void report(Object source, String text) {
+        trouble = Optional.of(text);
+        warnings.warn(source, text);
     }
 
     private int process(long connection, Pointer message, long size) {

@@ -83,6 +83,11 @@ public final class QbServer implements AutoCloseable {
         return Optional.of(server);
     }
 
+    /** Why clients cannot connect, until one has connected again; normally empty. */
+    public Optional<String> trouble() {
+        return connections.trouble();
+    }
+
     /** Disconnects all clients and stops; returns within 5 seconds. */
     @Override
     public void close() {

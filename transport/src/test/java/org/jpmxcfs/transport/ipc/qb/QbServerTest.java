@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -26,6 +28,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import jnr.ffi.LibraryLoader;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
@@ -40,6 +43,7 @@ import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.MapView;
 import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.ipc.RecordingSequencer;
+import org.jpmxcfs.transport.libc.LibC;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +58,8 @@ class QbServerTest {
     private static final int CHUNKED = 1 << 30;
     private static final int NEXT = 65536;
     private static final int READERS = 33;
+    private static final int CLONE_NEWNS = 0x20000;
+    private static final long MS_REC_PRIVATE = 0x44000;
 
     private final String name = "jpmxcfs-test-" + ProcessHandle.current().pid();
     private final RecordingSequencer sequencer = new RecordingSequencer();
@@ -344,7 +350,57 @@ class QbServerTest {
                             "IPC: client refused, 0 are connected",
                             "IPC: uid 1 gid 2 may not connect"),
                     logged.warnings());
+            assertEquals(Optional.of("IPC: client refused, 0 are connected"), server.trouble());
         }
+    }
+
+    /** The calls that give one thread, and those that it starts, a /dev/shm of their own. */
+    public interface Mounts {
+        int unshare(int flags);
+
+        int mount(String source, String target, String type, long flags, String options);
+    }
+
+    @Test
+    void shouldReportAFullSharedMemoryUntilAClientConnectsAgain() throws Exception {
+        server.close();
+        FutureTask<Void> isolated = new FutureTask<>(this::connectBesideFullSharedMemory);
+        new Thread(isolated).start();
+        try {
+            isolated.get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof RuntimeException skipped ? skipped : failed;
+        }
+    }
+
+    private Void connectBesideFullSharedMemory() throws IOException {
+        // given
+        Mounts libc = LibraryLoader.create(Mounts.class).load(LibC.SONAME);
+        if (libc.unshare(CLONE_NEWNS) != 0) {
+            Prerequisites.endForLackOf("a mount namespace");
+        }
+        assertEquals(0, libc.mount("none", "/", null, MS_REC_PRIVATE, null));
+        assertEquals(0, libc.mount("none", "/dev/shm", "tmpfs", 0, "size=8m"));
+        Path filler = Files.write(Path.of("/dev/shm/filler"), new byte[7 << 20]);
+        try (Logged logged = Logged.by(QbConnections.class);
+                QbServer full = QbServer.start(config(100), service).orElseThrow()) {
+            // when
+            assertThrows(IOException.class, () -> QbClient.connect(name));
+
+            // then
+            assertTrue(Polling.await(Duration.ofMinutes(1), () -> !logged.warnings().isEmpty()));
+            assertEquals(logged.warnings(), full.trouble().stream().toList());
+            assertTrue(full.trouble().orElseThrow().contains("/dev/shm"));
+
+            // when there is room, then a client that leaves is no fault
+            Files.delete(filler);
+            try (QbClient staying = QbClient.connect(name)) {
+                QbClient.connect(name).close();
+                assertData("version", 1, staying.ask(1));
+                assertEquals(Optional.empty(), full.trouble());
+            }
+        }
+        return null;
     }
 
     @Test
