@@ -56,13 +56,14 @@ final class MtuProbe extends ChannelInboundHandlerAdapter {
     }
 
     private void connect(InetSocketAddress address) {
-        if (stage == Stage.CONNECTING) {
+        if (stage == Stage.CONNECTING && link.isOpen()) {
             channel =
                     new Bootstrap()
                             .group(links.loop)
                             .channel(NioSocketChannel.class)
                             .option(ChannelOption.SO_LINGER, 0) // discards what is stuck
                             .handler(this)
+                            .localAddress(link.ownAddress(), 0) // which a firewall admits
                             .connect(address)
                             .channel();
         }

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
@@ -247,7 +248,7 @@ public final class NettyLinks implements Links, AutoCloseable {
      * Says where members are reached, by node id. Any thread.
      *
      * @param configured addresses in the order of priority. A member without an entry is reached at
-     *     {@link Member#address}
+     *     {@link Member#address}. This node dials from the addresses of its own entry
      * @param additional addresses that are dialled as well, and used where the others fail: to
      *     check them, and for nodes that cannot reach each other to agree on them
      */
@@ -274,6 +275,14 @@ public final class NettyLinks implements Links, AutoCloseable {
                 member,
                 addresses.getOrDefault(member.id(), List.of(LinkAddress.of(member))),
                 detours.getOrDefault(member.id(), List.of()));
+    }
+
+    /** This node's address on the link of a path; for a detour, its additional one comes first. */
+    Optional<LinkAddress> ownAddress(PeerPath path) {
+        return (path.isDetour() ? Stream.of(detours, addresses) : Stream.of(addresses))
+                .flatMap(table -> table.getOrDefault(identity.nodeId(), List.of()).stream())
+                .filter(own -> own.link() == path.number % PeerPath.FIRST_DETOUR)
+                .findFirst();
     }
 
     CompletionStage<InetSocketAddress> resolve(LinkAddress to) {

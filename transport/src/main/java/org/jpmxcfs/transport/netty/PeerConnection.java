@@ -19,8 +19,10 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.NetworkChannel;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -177,10 +179,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     private void connect(InetSocketAddress address) {
         from = address;
+        Optional<InetAddress> source = path.sourceFor(address.getAddress());
         channel =
                 new Bootstrap()
                         .group(links.loop)
-                        .channelFactory((ChannelFactory<Channel>) PeerConnection::newChannel)
+                        .channelFactory((ChannelFactory<Channel>) () -> newChannel(source))
                         .handler(
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
@@ -198,12 +201,27 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                         .channel();
     }
 
-    private static Channel newChannel() {
+    private static Channel newChannel(Optional<InetAddress> source) {
         try {
-            return new NioSocketChannel(SmallSegments.open());
+            var socket = SmallSegments.open();
+            source.ifPresent(own -> bindIfLocal(socket, own));
+            return new NioSocketChannel(socket);
         } catch (IOException e) {
             throw new ChannelException(e);
         }
+    }
+
+    private static void bindIfLocal(NetworkChannel socket, InetAddress own) {
+        try {
+            socket.bind(new InetSocketAddress(own, 0));
+        } catch (IOException notOnMachine) {
+            // As behind address translation. The kernel chooses the source.
+        }
+    }
+
+    /** This node's address in an open connection. */
+    InetAddress ownAddress() {
+        return ((InetSocketAddress) channel.localAddress()).getAddress();
     }
 
     private void prepare(SocketChannel fresh) {
@@ -663,9 +681,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 isPingPending = false;
                 hasPong = true;
                 exactAnsweredNanos = pong.nanos();
-                path.confirm(
-                        ((InetSocketAddress) channel.localAddress()).getAddress(),
-                        from.getAddress());
+                path.confirm(ownAddress(), from.getAddress());
                 path.peer.onRoundTrip(System.nanoTime() - pong.nanos());
             } else {
                 misplaced(frame);

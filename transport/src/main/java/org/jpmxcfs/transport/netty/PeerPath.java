@@ -51,6 +51,7 @@ final class PeerPath {
     private long dialAtNanos;
     private int failures;
     private boolean isCandidateNext;
+    private boolean isSourceLeftToKernel;
     private int expiredHandshakes; // since the last connection
     private String fault = "";
     private boolean isRefused;
@@ -87,6 +88,7 @@ final class PeerPath {
             var unused = links.resolve(next);
         }
         dropsLargePackets = false;
+        isSourceLeftToKernel = false;
         failures = 0;
         expiredHandshakes = 0;
         fault = "";
@@ -148,6 +150,19 @@ final class PeerPath {
                 ? CompletableFuture.completedFuture(
                         new InetSocketAddress(candidate.get(), address.port()))
                 : remembered;
+    }
+
+    /**
+     * The address to dial from; empty if the kernel chooses. Firewall rules name this node's own
+     * address on the link, but a peer in another network may have no route to that address. So the
+     * two take turns until one works.
+     */
+    Optional<InetAddress> sourceFor(InetAddress target) {
+        return links.ownAddress(this)
+                .filter(own -> !isSourceLeftToKernel)
+                .flatMap(own -> links.names.resolveNow(own.host()))
+                .filter(own -> own.getClass().isInstance(target))
+                .filter(own -> !own.isLoopbackAddress() || target.isLoopbackAddress());
     }
 
     /** The peer has answered a ping on a connection between these addresses. */
@@ -212,6 +227,9 @@ final class PeerPath {
         connections.remove(ended);
         boolean isFailure = ended.isDialled && !why.isEmpty();
         failures = openNanos > GOOD_NANOS || !isFailure ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
+        if (isFailure && openNanos == 0 && !isCandidateDue()) {
+            isSourceLeftToKernel = !isSourceLeftToKernel;
+        }
         // Where this node has dialled, the peer may be unable to.
         boolean isLeftToPeer =
                 !dialsFirst() && !ended.isDialled && ended.isConfirmed() && openNanos > 0;
@@ -226,6 +244,13 @@ final class PeerPath {
             links.log.warn(this, what + " to " + text() + ": " + why + "; trying again");
         }
         peer.onEnded();
+    }
+
+    /** Whether the host has a candidate that is still to be tried from the present source. */
+    private boolean isCandidateDue() {
+        return isCandidateNext
+                && address != null
+                && links.names.candidate(address.host()).isPresent();
     }
 
     private long pauseNanos() {
