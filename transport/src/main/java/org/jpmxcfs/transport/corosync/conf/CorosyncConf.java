@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -59,6 +60,10 @@ public final class CorosyncConf {
     private static final long MOUNTLESS_ID_MIN = 1000;
 
     private static final String PORT = "jpmxcfs_port";
+
+    /** Marks the section of a node that is no member any more; see {@link #withSeparated}. */
+    private static final String SEPARATED = "jpmxcfs_separated";
+
     private static final String INTERFACE = "interface";
 
     /** Corosync's {@code knet_link_priority} of a link that has none; the highest is used. */
@@ -103,7 +108,7 @@ public final class CorosyncConf {
         for (Section node : memberSections(file)) {
             members.add(readMember(node, linesOfUnique));
         }
-        if (list.all(NODE).isEmpty()) {
+        if (list.all(NODE).stream().allMatch(CorosyncConf::isSeparated)) {
             throw CorosyncException.at(list.firstLine(), "section 'nodelist' lists no nodes");
         }
         return List.copyOf(members);
@@ -163,10 +168,35 @@ public final class CorosyncConf {
 
     private static List<Section> memberSections(Section file) throws CorosyncException {
         List<Section> found = new ArrayList<>(file.only(NODE_LIST).all(NODE));
+        found.removeIf(CorosyncConf::isSeparated);
         for (Section own : file.all(OWN)) {
             own.sections().stream().filter(section -> kindOf(section) != null).forEach(found::add);
         }
         return found;
+    }
+
+    private static boolean isSeparated(Section node) {
+        return valueOf(node, SEPARATED).equals("1");
+    }
+
+    private static String valueOf(Section node, String key) {
+        return Section.last(List.of(node), key).value();
+    }
+
+    private Optional<Section> separated(Predicate<Section> matches) throws CorosyncException {
+        return file.only(NODE_LIST).all(NODE).stream()
+                .filter(CorosyncConf::isSeparated)
+                .filter(matches)
+                .findFirst();
+    }
+
+    private Optional<Section> separatedAs(String name) throws CorosyncException {
+        return separated(node -> valueOf(node, "name").equals(name));
+    }
+
+    /** Whether the file has a section of a member with this name, or of a separated node. */
+    public boolean lists(String name) throws CorosyncException {
+        return member(name).isPresent() || separatedAs(name).isPresent();
     }
 
     /** The kind of the member that a section describes; null if it is of something else. */
@@ -368,8 +398,17 @@ public final class CorosyncConf {
         return Long.parseLong(version.value());
     }
 
-    /** The next version of the file, with one more member at the end. */
+    /**
+     * The next version of the file, with one more member at the end. It replaces a separated node
+     * with the same name, id or address, which other readers would take for a duplicate.
+     */
     public CorosyncConf withNode(Member node) throws CorosyncException {
+        Optional<Section> replaced = separated(former -> collides(former, node));
+        if (replaced.isPresent()) {
+            List<String> rest = new ArrayList<>(lines);
+            rest.subList(replaced.get().firstLine() - 1, replaced.get().lastLine()).clear();
+            return new CorosyncConf(rest).withNode(node);
+        }
         List<String> edited = nextVersion();
         int firstLink = links.numbers().get(0);
         if (node.kind() == Kind.NODE) {
@@ -388,9 +427,28 @@ public final class CorosyncConf {
         return new CorosyncConf(edited);
     }
 
-    /** The next version of the file, without one node. */
-    public CorosyncConf withoutNode(String name) throws CorosyncException {
+    private boolean collides(Section former, Member node) {
+        return valueOf(former, "name").equals(node.name())
+                || valueOf(former, "nodeid").equals(Integer.toUnsignedString(node.id()))
+                || valueOf(former, addressKey(links.numbers().get(0))).equals(node.address());
+    }
+
+    /**
+     * The next version of the file, in which a node is no member but keeps its section, because
+     * {@code pvecm delnode} fails without one. Older versions take it for a member.
+     */
+    public CorosyncConf withSeparated(String name) throws CorosyncException {
         Section node = node(name);
+        List<String> edited = nextVersion();
+        String indent = indent(lines.get(node.require("name").line() - 1));
+        insertBeforeEnd(edited, node, indent + SEPARATED + ": 1");
+        return ofEdited(edited);
+    }
+
+    /** The next version of the file, without one member or separated node. */
+    public CorosyncConf withoutNode(String name) throws CorosyncException {
+        Optional<Section> former = member(name).isPresent() ? Optional.empty() : separatedAs(name);
+        Section node = former.isPresent() ? former.get() : node(name);
         int before = node.firstLine() - 1;
         int last = node.lastLine();
         for (Section own : file.all(OWN)) {

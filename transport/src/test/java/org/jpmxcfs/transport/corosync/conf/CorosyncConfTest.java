@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.corosync.conf;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -265,6 +266,30 @@ class CorosyncConfTest {
                         conf.withNode(new Member(2, "node2", "10.0.0.2", 5410, true))
                                 .withName("node2", "node1"));
         assertRefused("at most 15 letters", () -> CorosyncConf.fresh("a".repeat(16), NODE1));
+    }
+
+    @Test
+    void shouldListASeparatedNodeUntilItIsRemovedOrAnotherTakesItsPlace() throws Exception {
+        // given
+        Member second = new Member(2, "node2", "10.0.0.2", 5410, true);
+        CorosyncConf conf =
+                CorosyncConf.fresh("home", NODE1).withNode(second).withSeparated("node2");
+
+        // then
+        assertEquals(List.of(NODE1), conf.members());
+        assertRefused("lists no nodes", () -> conf.withoutNode("node1"));
+        assertFalse(conf.withoutNode("node2").lists("node2"));
+        assertTrue(conf.withNode(new Member(3, "node3", "10.0.0.3", 5410, true)).lists("node2"));
+        for (Member next :
+                List.of(
+                        new Member(3, "node2", "10.0.0.3", 5410, true),
+                        new Member(2, "node3", "10.0.0.3", 5410, true),
+                        new Member(3, "node3", "10.0.0.2", 5410, true))) {
+            CorosyncConf joined = conf.withNode(next);
+            assertEquals(List.of(NODE1, next), joined.members());
+            assertEquals(2, ConfiguredCluster.read(joined.toBytes()).nodes().size());
+            assertEquals(conf.configVersion() + 1, joined.configVersion());
+        }
     }
 
     @Test

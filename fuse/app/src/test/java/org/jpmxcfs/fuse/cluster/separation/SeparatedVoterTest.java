@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
@@ -18,8 +20,10 @@ import org.jpmxcfs.fuse.cluster.membership.TestMembers.Running;
 import org.jpmxcfs.fuse.cluster.separation.Obstacle.Risk;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.machine.KeptFiles;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +57,7 @@ class SeparatedVoterTest {
                                         .filter(member -> member.voter() && member.online())
                                         .count()
                                 == 2);
+        Until.holds("node2 has quorum", removal::canRemoveSelf);
         Until.holds(
                 "corosync.conf is applied",
                 () ->
@@ -81,6 +86,35 @@ class SeparatedVoterTest {
         // then
         assertFalse(NodeState.isMember(data));
         assertTrue(one.files.makeDirectory("alone"));
+    }
+
+    @Test
+    void shouldLeaveItsSectionForProxmoxButNoVote() throws Exception {
+        // given
+        Until.holds(
+                "both report their versions",
+                () ->
+                        two.member.status().members().stream()
+                                .allMatch(member -> member.report().version() != null));
+
+        // when
+        separation.removeMember("node2", removal, Set.of());
+        members.stop(two);
+
+        // then
+        assertEquals(List.of("node1", "node2"), nodeList());
+        assertFalse(one.member.status().hasMember("node2"));
+        NodeRemoval.of("node2", "node1", one.files, one.member.status()).run(KeptFiles.none());
+        assertEquals(List.of("node1"), nodeList());
+    }
+
+    /** The nodes as Proxmox reads them. */
+    private List<String> nodeList() throws IOException {
+        return ConfiguredCluster.read(one.files.read(CorosyncConf.PATH).orElseThrow())
+                .nodes()
+                .stream()
+                .map(ConfiguredCluster.Node::name)
+                .toList();
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
@@ -35,6 +36,24 @@ public record MemberRemoval(
 
     /** Returns when the removal is committed. It also completes one that was interrupted. */
     public void remove(String node) throws IOException {
+        remove(node, CorosyncConf::withoutNode);
+    }
+
+    /**
+     * Like {@link #remove}, but leaves the node's section for {@code pvecm delnode}, unless a
+     * member that could become the leader runs another version, which may not know such a section.
+     */
+    public void separate(String node) throws IOException {
+        boolean isKnown =
+                order.take().members().stream()
+                        .filter(OrderStatus.Member::online)
+                        .allMatch(
+                                member ->
+                                        ProgramVersion.current().equals(member.report().version()));
+        remove(node, isKnown ? CorosyncConf::withSeparated : CorosyncConf::withoutNode);
+    }
+
+    private void remove(String node, MembershipFile.Removal edit) throws IOException {
         CorosyncConf before = file.read();
         requireSpareVote(node, before);
         Optional<OrderStatus.Member> self =
@@ -51,7 +70,7 @@ public record MemberRemoval(
         MembershipFile.Change removal =
                 present -> {
                     requireSpareVote(node, present); // another removal may have come first
-                    return file.without(listedName, present);
+                    return file.without(listedName, present, edit);
                 };
         if (self.isPresent()) {
             file.changeAsLastWrite(node, removal);
@@ -59,7 +78,7 @@ public record MemberRemoval(
             file.change(removal);
         }
         if (!awaitCommit(node)) {
-            throw revert(listedName, before);
+            throw revert(listedName, before, edit);
         }
     }
 
@@ -186,11 +205,11 @@ public record MemberRemoval(
     }
 
     /** Lists the node again, as after a failure of another member that this node noticed late. */
-    private UserException revert(String node, CorosyncConf before) {
+    private UserException revert(String node, CorosyncConf before, MembershipFile.Removal edit) {
         try {
             file.change(
                     present -> {
-                        if (!Arrays.equals(present.toBytes(), before.withoutNode(node).toBytes())) {
+                        if (!Arrays.equals(present.toBytes(), edit.of(before, node).toBytes())) {
                             throw new UserException("corosync.conf has changed meanwhile");
                         }
                         return CorosyncConf.parse(

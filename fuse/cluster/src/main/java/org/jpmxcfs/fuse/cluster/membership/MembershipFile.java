@@ -74,11 +74,17 @@ public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
      * cluster accepts no changes for a moment afterwards.
      */
     public void remove(String node) throws IOException {
-        change(present -> without(node, present));
+        change(present -> without(node, present, CorosyncConf::withoutNode));
     }
 
-    CorosyncConf without(String node, CorosyncConf present) throws IOException {
-        if (present.member(node).isEmpty()) {
+    /** Makes the version of the file in which a node is no member. */
+    @FunctionalInterface
+    interface Removal {
+        CorosyncConf of(CorosyncConf present, String node) throws IOException;
+    }
+
+    CorosyncConf without(String node, CorosyncConf present, Removal removal) throws IOException {
+        if (!present.lists(node)) {
             throw new UserException(
                     "cluster %s has no node %s; corosync.conf lists its nodes"
                             .formatted(
@@ -89,7 +95,7 @@ public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
                     node
                             + " is the only node of its cluster; to make it a standalone node, stop it and run 'jpmxcfs cluster leave --to-local'");
         }
-        CorosyncConf next = present.withoutNode(node);
+        CorosyncConf next = removal.of(present, node);
         new Invitations(files).close(node);
         return next;
     }

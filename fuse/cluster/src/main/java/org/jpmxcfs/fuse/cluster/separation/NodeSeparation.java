@@ -213,7 +213,7 @@ public record NodeSeparation(
             throws IOException {
         Obstacle.requireAccepted(plan(node, removal).obstacles(), accepted);
         try {
-            removal.remove(node);
+            removal.separate(node);
             progress.accept("removed " + node + " from the members of the cluster");
         } catch (IOException failed) {
             if (!accepted.contains(Risk.QUORUM_LOSS)) {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cluster.membership;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -83,6 +84,15 @@ class MemberRemovalTest {
         removal.remove(name);
 
         assertTrue(file.read().member(name).isEmpty());
+    }
+
+    @Test
+    void shouldLeaveNoSectionThatAnotherVersionWouldTakeForAMember() throws IOException {
+        growTo(3, "none");
+
+        removal.separate("node1");
+
+        assertFalse(file.read().lists("node1"));
     }
 
     @Test

@@ -335,7 +335,10 @@ class ClusterGrowthIT {
         // then the other node has quorum, and a script may still remove the separated one
         patiently(() -> Files.writeString(other.path("alone"), "x"));
         assertFalse(Files.exists(other.path("priv/lock/file-corosync_conf")));
+        Path conf = other.path(CorosyncConf.PATH);
+        assertTrue(CorosyncConf.parse(Files.readAllBytes(conf)).lists(leader.name()));
         other.command("remove", leader.name()).requireSuccess();
+        assertFalse(CorosyncConf.parse(Files.readAllBytes(conf)).lists(leader.name()));
     }
 
     /** The removed node says what it is, takes nothing, and has nothing of what came later. */

@@ -39,6 +39,7 @@ import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -288,14 +289,15 @@ public final class ClusterCommand extends CommandGroup {
             throws IOException {
         LiveMount mount = LiveMount.served(mountPoint.path());
         MemberRemoval removal = mount.memberRemoval();
-        Optional<Member> listed = removal.file().read().member(node);
-        // A separated node has removed itself, and only its files are left.
+        CorosyncConf conf = removal.file().read();
+        Optional<Member> listed = conf.member(node);
+        // A separated node has removed itself. Its files are left, and perhaps its section.
         boolean isSeparated =
                 listed.isEmpty()
                         && !mount.status().order().hasMember(node)
                         && mount.files().list("nodes").contains(node);
         boolean hasFiles = isSeparated || listed.filter(one -> one.kind() == Kind.NODE).isPresent();
-        if (!isSeparated) {
+        if (!isSeparated || conf.lists(node)) {
             removal.remove(node);
         }
         String rest =
