@@ -336,7 +336,24 @@ final class NodeRequests {
         if (result == 0 && request.setsMtime() && !request.setsSize()) {
             result = operations.setMtime(context.caller(), at, request.newMtime());
         }
-        return result;
+        return result == -Errnos.ENOENT ? setOfRemoved(request, node) : result;
+    }
+
+    /** A removed file that is still open takes a time, and ignores a mode or owner. */
+    private int setOfRemoved(FuseRequest request, KnownNode node) {
+        RemovedNode removed = removedIfOpen(node);
+        // For a directory, ENOENT may be the answer to an unlock.
+        if (removed == null || removed.isDirectory() || request.setsSize()) {
+            return -Errnos.ENOENT;
+        }
+        if (request.setsMtime()) {
+            removed.setMtime(request.newMtime());
+        }
+        return 0;
+    }
+
+    private static RemovedNode removedIfOpen(KnownNode node) {
+        return node.isOpen() && !node.isDisplaced() ? node.awaitRemoved() : null;
     }
 
     private int truncate(RequestContext context, KnownNode node, long size) {
@@ -349,7 +366,7 @@ final class NodeRequests {
         }
         // A client that does not have the file open used a path, which the kernel must look up
         // again.
-        RemovedNode removed = node.isOpen() && !node.isDisplaced() ? node.awaitRemoved() : null;
+        RemovedNode removed = removedIfOpen(node);
         if (removed == null) {
             return -Errnos.ESTALE;
         }

@@ -26,7 +26,7 @@ final class RemovedNode {
 
     @JsonProperty private final long inode;
     @JsonProperty private final boolean isDirectory;
-    @JsonProperty private final long mtime;
+    @JsonProperty private volatile long mtime;
     private byte[] content; // guarded by this; null if it could not be read, or was discarded
 
     @JsonCreator
@@ -81,6 +81,14 @@ final class RemovedNode {
     synchronized void status(FileStatus into) {
         int mode = isDirectory ? DIRECTORY_MODE : FILE_MODE;
         into.set(inode, mode, 0, size(), 0, mtime);
+    }
+
+    boolean isDirectory() {
+        return isDirectory;
+    }
+
+    void setMtime(long seconds) {
+        mtime = seconds & Limits.U32_MAX;
     }
 
     synchronized int read(long offset, int length, ByteSink sink) {

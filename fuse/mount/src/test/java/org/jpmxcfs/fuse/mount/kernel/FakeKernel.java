@@ -40,6 +40,8 @@ import org.jpmxcfs.materializer.tree.TreeListener;
  * notices. Each request is answered on the calling thread. Time passes only when a test says so.
  */
 final class FakeKernel implements AutoCloseable {
+    private static final long SETS_MODE_OWNER_MTIME = 1 | 2 | 32;
+    private static final int ATTRIBUTES_MTIME_AT = 64;
     private static final int AF_UNIX = 1;
     private static final int SOCK_SEQPACKET = 5; // each message stays whole, as with /dev/fuse
     private static final int MSG_DONTWAIT = 0x40;
@@ -234,6 +236,16 @@ final class FakeKernel implements AutoCloseable {
     /** Requests the attributes of a node. Returns 0 or a negative error number. */
     int getAttributes(long node) {
         return error(request(Opcode.GETATTR, node, new long[2]));
+    }
+
+    /** Sets mode, owner and modification time; returns the time in the answer, or an error. */
+    long setAttributes(long node, long mtime) {
+        long[] fields = new long[11];
+        fields[0] = SETS_MODE_OWNER_MTIME;
+        fields[5] = mtime;
+        fields[8] = 0640L << 32;
+        ByteBuffer answer = request(Opcode.SETATTR, node, fields);
+        return error(answer) != 0 ? error(answer) : answer.getLong(ATTRIBUTES_MTIME_AT);
     }
 
     /** How long the kernel may keep the attributes of a name in the root, in seconds. */

@@ -350,6 +350,15 @@ class KernelMountTest {
         assertEquals("gone", readAfterRemoval(1_100));
     }
 
+    @Test
+    void shouldSetAttributesOfARemovedFileThatIsOpen() throws IOException {
+        try (FakeKernel kernel = kernel(ChangeScope.OWN)) {
+            long node = openAndRemove(kernel, "held")[0];
+
+            assertEquals(1234, kernel.setAttributes(node, 1234));
+        }
+    }
+
     private static String readAfterRemoval(long millisAfterLookup) throws IOException {
         try (FakeKernel kernel = kernel(ChangeScope.OWN)) {
             long file = kernel.lookUp("old");
