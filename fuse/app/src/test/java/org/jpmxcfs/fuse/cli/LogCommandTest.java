@@ -397,6 +397,15 @@ class LogCommandTest {
 
         assertEquals(2, texts("-g", "error").size());
         assertEquals(List.of("ERROR: Backup of VM 100 failed"), texts("-g", "ERROR"));
+        assertEquals(List.of("no error"), texts("-g", "(?-i)error"));
+    }
+
+    @Test
+    void aPatternMayHavePosixClasses() throws IOException {
+        log("start VM 100");
+        log("VM tidied");
+
+        assertEquals(List.of("start VM 100"), texts("-g", "vm[[:space:]][[:digit:]]+"));
     }
 
     @Test

@@ -129,7 +129,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
             paramLabel = "PATTERN",
             converter = PatternConverter.class,
             description =
-                    "Only messages in which this regular expression is found. Case is ignored unless it has a capital letter.")
+                    "Only messages in which this regular expression (Java's syntax) is found. Case is ignored unless it has a capital letter or begins with (?-i).")
     private Pattern pattern;
 
     @Option(
@@ -420,13 +420,19 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         return priority == WARNING ? terminal.yellow(word) : word;
     }
 
-    /** Ignores case as {@code journalctl --grep} does. */
+    /** Ignores case, and reads POSIX classes, as {@code journalctl --grep} does. */
     static final class PatternConverter implements ITypeConverter<Pattern> {
+        /** Java would take such a class for a list of its letters. */
+        private static final Pattern POSIX_CLASS =
+                Pattern.compile(
+                        "\\[:(alnum|alpha|blank|cntrl|digit|graph|lower|print|punct|space|upper|word|xdigit):]");
+
         @Override
         public Pattern convert(String text) {
             boolean hasCapital = text.codePoints().anyMatch(Character::isUpperCase);
             return Pattern.compile(
-                    text, hasCapital ? 0 : Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+                    POSIX_CLASS.matcher(text).replaceAll("\\\\p{Is$1}"),
+                    hasCapital ? 0 : Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
         }
     }
 
