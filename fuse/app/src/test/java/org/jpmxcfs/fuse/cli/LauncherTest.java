@@ -622,6 +622,19 @@ class LauncherTest {
     }
 
     @Test
+    void shouldCommitNoWindowsLineEnds() throws Exception {
+        Prerequisites.requireProgram("git", "git");
+        Path clone = Files.createDirectory(dir.resolve("edited"));
+        Files.copy(Path.of("../../.gitattributes"), clone.resolve(".gitattributes"));
+        Files.writeString(clone.resolve("script"), "a\r\n");
+
+        String add =
+                "unset ${!GIT_*}; cd %s && git init -q && git -c core.safecrlf=false add . && git ls-files --eol script";
+
+        assertTrue(bash(add.formatted(clone)).startsWith("i/lf"));
+    }
+
+    @Test
     void shouldAskForAJdkAndMavenOnlyToBuildOrTest() throws Exception {
         String withJre =
                 "unset JPMXCFS_BUILT; find_java() { [[ $1 == java ]]; }; command() { false; };"
