@@ -27,7 +27,7 @@ class SourceAddressTest {
     @BeforeEach
     void start() throws IOException {
         node = new TestNode(new TestCluster().identity(1));
-        peer = new ServerSocket(0, 0, InetAddress.getByName(OF_KERNEL));
+        peer = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         peer.setSoTimeout(ACCEPT_MILLIS_MAX);
     }
 
