@@ -71,7 +71,9 @@ class StalledDiskIT {
             // then
             assertEquals("content", Files.readString(daemon.mount("file")));
             assertTrue(Files.readString(daemon.mount(".members")).contains("nodename"));
-            Until.holds("health names the disk", () -> health().out().contains("s for the disk"));
+            Until.holds(
+                    "health names the disk",
+                    () -> health().out().matches("(?s).*waited \\d+ s for the disk.*"));
             assertEquals(CRITICAL, health().status());
             assertFalse(second.isDone());
         } finally {
