@@ -268,7 +268,7 @@ public record DataDirectory(Path path) {
     }
 
     /** Exists if an observer used the directory last; see {@link DiskLimits}. */
-    Path observerMark() {
+    public Path observerMark() {
         return path.resolve(".observer");
     }
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * empty file, {@code .reached/JOURNAL.INDEX}: unpacking a backup adds a file there, and removes
  * none.
  */
-final class DatabaseFingerprint {
+public final class DatabaseFingerprint {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseFingerprint.class);
     private static final String CLOSED = "closed";
     private static final Pattern LINE =
@@ -57,6 +57,11 @@ final class DatabaseFingerprint {
         TOUCHED,
         /** It was not closed here: the daemon was killed, or it comes from elsewhere. */
         UNKNOWN
+    }
+
+    /** Whether another program has written the database since the daemon's orderly stop. */
+    public static boolean isWrittenSinceStop(DataDirectory data) {
+        return new DatabaseFingerprint(data).trace() == Trace.TOUCHED;
     }
 
     Trace trace() {

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.past;
 
-import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -8,7 +7,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
 import org.jpmxcfs.materializer.history.PathChange;
-import org.jpmxcfs.materializer.history.Timeline;
 
 /**
  * A moment of the history: after an entry, after the last entry at a time, or after a named change.
@@ -49,18 +47,5 @@ public record Moment(OptionalLong asIndex, Optional<Instant> asTime, Optional<Ch
     public long entry(LongUnaryOperator ofTime) {
         return asTime.map(time -> ofTime.applyAsLong(time.toEpochMilli()))
                 .orElseGet(asIndex::getAsLong);
-    }
-
-    /** The index of the last entry at this moment, whose tree the history must know. */
-    public long index(Timeline timeline) throws IOException {
-        long index =
-                asTime.isPresent()
-                        ? timeline.indexAt(asTime.get().toEpochMilli())
-                        : asIndex.getAsLong();
-        timeline.requireKnown(index);
-        if (asTime.isPresent() && index < timeline.lastIndex()) {
-            timeline.requireKnown(index + 1); // a gap has the time of its end
-        }
-        return index;
     }
 }

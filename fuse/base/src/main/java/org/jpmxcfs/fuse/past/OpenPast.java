@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.past;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.Printable;
@@ -64,8 +63,13 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
         return stored.journal();
     }
 
+    /** Finds a moment in the history. Fails if its state is lost or out of reach. */
+    public PastMoment locate(Moment moment) throws IOException {
+        return PastMoment.of(this, moment);
+    }
+
     public PastState at(Moment moment, ProgressListener progress) throws IOException {
-        return at(moment.index(timeline), progress);
+        return at(locate(moment).index(), progress);
     }
 
     public PastState at(long index, ProgressListener progress) throws IOException {
@@ -80,15 +84,6 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
     /** See {@link Timeline#history}. */
     public LiveHistory history(ProgressListener progress) throws IOException {
         return timeline.history(progress);
-    }
-
-    /** What a user of the state after an entry must know; empty if the state is whole. */
-    public Optional<String> caveatAt(long index) {
-        return timeline.isArchived(index)
-                ? Optional.of(
-                        "the tree of entry %d comes from the archive: HA's status files were not kept, and its locks may be outdated"
-                                .formatted(index))
-                : Optional.empty();
     }
 
     /** Whether the newest change was made on a node without a cluster. */
@@ -116,7 +111,7 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
     /** Writes what was at a path to a directory that is empty or missing, under the same path. */
     public Copied exportTo(Path directory, String path, Moment moment, ProgressListener progress)
             throws IOException {
-        long index = moment.index(timeline);
+        long index = locate(moment).index();
         PastState.requireEmpty(directory);
         try (PastState then = at(index, progress)) {
             return new Copied(index, then.exportTo(directory, path));
@@ -129,7 +124,7 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
      */
     public long writeTo(Path database, Moment moment, ProgressListener progress)
             throws IOException {
-        return timeline.writeTo(database, moment.index(timeline), journal().id(), progress);
+        return timeline.writeTo(database, locate(moment).index(), journal().id(), progress);
     }
 
     @Override

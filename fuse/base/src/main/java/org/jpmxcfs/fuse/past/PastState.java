@@ -46,8 +46,8 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
         return findName(path).orElseThrow(() -> notThere(path, index()));
     }
 
-    public static UserException notThere(String path, long index) {
-        return new UserException(
+    public static NotThereException notThere(String path, long index) {
+        return new NotThereException(
                 "%s was not there after entry %s; 'jpmxcfs history PATH' shows when it was"
                         .formatted(Printable.path(path), index));
     }

@@ -75,6 +75,10 @@ public final class StoredHistory implements AutoCloseable {
         return this;
     }
 
+    DataDirectory data() {
+        return data;
+    }
+
     // --- the journal ----------------------------------------------------------------------------
 
     public ReadOnlyJournal journal() {

@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Parses past times as people write them and programs print them. A time that names no zone is in
- * the given one.
+ * Prints past times, and parses them as people write them and programs print them. A time that
+ * names no zone is in the given one.
  */
 public record TimeText(InstantSource clock, ZoneId zone) {
     /** The valid forms, for messages and help. */
@@ -21,8 +21,25 @@ public record TimeText(InstantSource clock, ZoneId zone) {
     /** Ends the help of an option that takes a time. */
     public static final String EXAMPLES = "such as '2026-11-22 15:04', 'yesterday 9:00' or -2h.";
 
-    private static final DateTimeFormatter PRESENT =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss zzz", Locale.ROOT);
+    private static final DateTimeFormatter LOCAL =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter ZONED =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss z", Locale.ROOT);
+
+    /** Prints a time without its zone. */
+    public static String local(long millis, ZoneId zone) {
+        return LOCAL.format(Instant.ofEpochMilli(millis).atZone(zone));
+    }
+
+    public static String withZone(long millis, ZoneId zone) {
+        return ZONED.format(Instant.ofEpochMilli(millis).atZone(zone));
+    }
+
+    /** Prints {@code from TIME to TIME}. A wrong clock may have put the start after the end. */
+    public static String span(long fromMillis, long toMillis, ZoneId zone) {
+        return "from %s to %s"
+                .formatted(local(Math.min(fromMillis, toMillis), zone), withZone(toMillis, zone));
+    }
 
     /** A day without a time means its beginning, a time without a day the last one. */
     public Instant parse(String text) {
@@ -38,7 +55,7 @@ public record TimeText(InstantSource clock, ZoneId zone) {
         if (time.isAfter(now.toInstant())) {
             throw new IllegalArgumentException(
                     "'%s' is in the future: it is %s now; give a past time"
-                            .formatted(text, PRESENT.format(now)));
+                            .formatted(text, ZONED.format(now)));
         }
         return time;
     }

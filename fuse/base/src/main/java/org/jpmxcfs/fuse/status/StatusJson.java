@@ -60,6 +60,14 @@ public final class StatusJson {
         return JSON.valueToTree(status);
     }
 
+    /** Adds the field {@code warnings} to an object, unless there are none. */
+    public static ObjectNode withWarnings(ObjectNode object, List<String> warnings) {
+        if (!warnings.isEmpty()) {
+            warnings.forEach(object.putArray("warnings")::add);
+        }
+        return object;
+    }
+
     public static ObjectNode treeOf(OrderStatus.Cluster cluster) {
         return JSON.valueToTree(cluster);
     }

@@ -293,7 +293,7 @@ class OpenPastTest {
                                     past,
                                     "firewall",
                                     past.timeline().lastIndex(),
-                                    now.index(past.timeline()),
+                                    past.locate(now).index(),
                                     Selection.ALL.path(),
                                     Long.MAX_VALUE,
                                     ProgressListener.NONE)

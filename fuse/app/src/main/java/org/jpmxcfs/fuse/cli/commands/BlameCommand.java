@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.proxmox.objects.Escapes;
 import org.jpmxcfs.log.util.UserException;
@@ -55,7 +56,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
 
     @Mixin private JsonOption json;
 
-    private record Settings(Subject subject, List<Blame> all) {}
+    private record Settings(Subject subject, List<Blame> all, List<String> warnings) {}
 
     @Override
     protected void run() throws IOException {
@@ -65,6 +66,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                         dataDir.withJournalOf(path), reading(), history -> read(history, path));
         Subject subject = settings.subject();
         List<Blame> all = settings.all();
+        settings.warnings().forEach(this::note);
         if (all.isEmpty()) {
             throw new UserException(
                     "%s is no guest and no file with settings%s; 'jpmxcfs history -p' shows the changes of any file"
@@ -72,7 +74,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
         }
         List<Blame> shown = all.stream().filter(one -> isAll || !one.isInternal()).toList();
         if (json.isWanted()) {
-            shown.forEach(one -> out.println(ChangeJson.of(one)));
+            shown.forEach(one -> json.print(ChangeJson.of(one), settings.warnings()));
             return;
         }
         if (subject instanceof Subject.OfGuest of && of.guest().isDestroyed() && at == null) {
@@ -82,13 +84,14 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
     }
 
     private Settings read(HistoryReader history, TreePath path) throws IOException {
-        OptionalLong index = history.indexAt(Optional.ofNullable(at));
+        Optional<PastMoment> moment = history.locate(Optional.ofNullable(at));
+        OptionalLong index = PastMoment.indexOf(moment);
         Subject subject = history.view().guests().guestOrPath(word, path.name(), index);
         List<Blame> all = history.blame(subject, index);
         if (all.isEmpty()) {
             history.suggestLongerPaths(subject);
         }
-        return new Settings(subject, all);
+        return new Settings(subject, all, history.warningsOfSettings(subject, moment, any -> true));
     }
 
     private void print(List<Blame> all, Subject subject) {

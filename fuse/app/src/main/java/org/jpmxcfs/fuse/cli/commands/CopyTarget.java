@@ -3,13 +3,14 @@ package org.jpmxcfs.fuse.cli.commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cluster.stopped.ReplayCheck;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
@@ -28,27 +29,29 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
     }
 
     /**
-     * Writes the copy.
+     * A copy that was written.
      *
-     * @param notes receives what the copy lacks although it has succeeded
+     * @param warnings what the copy may lack although it has succeeded
      */
-    OpenPast.Copied write(
-            DataDirectory data,
-            OpenPast past,
-            Moment moment,
-            ProgressListener progress,
-            Consumer<String> notes)
+    record Written(Path path, OpenPast.Copied copied, List<String> warnings) {}
+
+    Written write(DataDirectory data, OpenPast past, Moment wanted, ProgressListener progress)
             throws IOException {
+        PastMoment moment = past.locate(wanted);
+        Moment entry = Moment.after(moment.index());
         OpenPast.Copied copied =
                 isDatabase
-                        ? new OpenPast.Copied(past.writeTo(location, moment, progress), List.of())
-                        : past.exportTo(location, treePath, moment, progress);
-        if (Files.isDirectory(location.resolve(Names.toText(treePath))) || isDatabase) {
-            past.caveatAt(copied.index()).ifPresent(notes);
-        }
+                        ? new OpenPast.Copied(past.writeTo(location, entry, progress), List.of())
+                        : moment.read(() -> past.exportTo(location, treePath, entry, progress));
+        Path path = location.resolve(Names.toText(treePath));
+        List<String> warnings =
+                new ArrayList<>(
+                        isDatabase || Files.isDirectory(path)
+                                ? moment.warningsOfDirectory(treePath)
+                                : moment.warnings(treePath));
         if (treePath.isEmpty()) {
-            ReplayCheck.RECENT.difference(data, progress).ifPresent(notes);
+            ReplayCheck.RECENT.difference(data, progress).ifPresent(warnings::add);
         }
-        return copied;
+        return new Written(path, copied, warnings);
     }
 }

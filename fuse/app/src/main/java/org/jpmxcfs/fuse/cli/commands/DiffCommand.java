@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -97,6 +98,7 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
             String unified) {}
 
     private Subject subject; // null before it is read
+    private List<String> warnings = List.of();
     private boolean hidesSecrets;
 
     @Override
@@ -105,8 +107,9 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
         boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
         hidesSecrets = isScreen && !withPrivate;
         List<FileDifference> files = read();
+        warnings.forEach(this::note);
         if (json.isWanted()) {
-            Comparison.withMigrations(files).stream().map(this::forPrograms).forEach(json::print);
+            printJson(files);
         } else if (files.isEmpty()) {
             note(isAll ? "nothing differs" : "nothing differs in the configuration");
         } else if (isStat) {
@@ -123,6 +126,14 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                     // A program such as patch needs each byte.
                     .map(line -> isScreen ? terminal.diffLine(line) : line)
                     .forEach(line -> out.print(line + "\n"));
+        }
+    }
+
+    private void printJson(List<FileDifference> files) {
+        Comparison.withMigrations(files).forEach(file -> json.print(forPrograms(file), warnings));
+        if (files.isEmpty() && !warnings.isEmpty()) {
+            // An empty output would say that nothing has changed.
+            json.print(new Differing(null, null, null, null, 0, 0, isStat ? null : ""), warnings);
         }
     }
 
@@ -161,8 +172,8 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                 dataDir.withJournalOf(treePath),
                 reading(),
                 history -> {
-                    Optional<Moment> end = Optional.ofNullable(to);
-                    subject = history.subject(path, treePath.name(), history.indexAt(end));
+                    Optional<PastMoment> end = history.locate(Optional.ofNullable(to));
+                    subject = history.subject(path, treePath.name(), PastMoment.indexOf(end));
                     Optional<Change> named =
                             ChangeName.parse(path).isEmpty() || history.knows(subject)
                                     ? Optional.empty()
@@ -172,9 +183,9 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                     }
                     Predicate<String> files =
                             isAll ? any -> true : ChangeFilter.configurationIn(subject.path());
-                    return history.compare(
-                                    subject, Optional.ofNullable(from), end, files, Long.MAX_VALUE)
-                            .files();
+                    Optional<PastMoment> start = history.locate(Optional.ofNullable(from));
+                    warnings = history.warnings(subject, start, end, any -> true);
+                    return history.compare(subject, start, end, files, Long.MAX_VALUE).files();
                 });
     }
 

@@ -41,6 +41,7 @@ import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.node.PastNode;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.util.FailureText;
@@ -349,14 +350,15 @@ public final class MountCommand extends PrintingCommand {
         Moment moment = NodeHistory.resolve(data, reading(), at);
         try (OpenPast open = OpenPast.of(data);
                 PastState then = pastState(open, moment)) {
-            open.caveatAt(then.index()).ifPresent(this::note);
             serve(PastNode.start(config, then.tree()), config, stop, Optional::empty);
         }
     }
 
-    private PastState pastState(OpenPast open, Moment moment) throws IOException {
+    private PastState pastState(OpenPast open, Moment wanted) throws IOException {
+        PastMoment moment = open.locate(wanted);
+        moment.warningsOfDirectory("").forEach(this::note);
         try (ProgressLine progress = reading()) {
-            return open.at(moment, progress);
+            return open.at(moment.index(), progress);
         }
     }
 

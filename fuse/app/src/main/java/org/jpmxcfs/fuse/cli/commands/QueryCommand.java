@@ -2,8 +2,8 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
@@ -11,7 +11,10 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.QueryOutput;
 import org.jpmxcfs.fuse.cli.text.QueryOutput.Form;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
@@ -71,18 +74,23 @@ public final class QueryCommand extends PrintingCommand {
         }
 
         Form form = isCsv ? Form.CSV : json.isWanted() ? Form.JSON : Form.TABLE;
-        QueryOutput output = new QueryOutput(out, form, this::abort);
+
         try (ProgressLine progress = reading()) {
             NodeHistory.of(dataDir.withJournal())
-                    .visit(
-                            progress,
-                            history -> {
-                                OptionalLong index = history.indexAt(Optional.ofNullable(at));
-                                history.view(); // may take long, and shows progress
-                                progress.clear();
-                                history.query(sql, index, timeout, output);
-                            });
+                    .visit(progress, history -> answer(history, form, progress));
         }
+    }
+
+    private void answer(HistoryReader history, Form form, ProgressLine progress)
+            throws IOException {
+        Optional<PastMoment> moment = history.locate(Optional.ofNullable(at));
+        history.view(); // may take long, and shows progress
+        List<String> warnings =
+                history.warningsOfSettings(Subject.OfPath.EVERYTHING, moment, any -> true);
+        progress.clear();
+        warnings.forEach(this::note);
+        QueryOutput output = new QueryOutput(out, form, warnings, this::abort);
+        history.query(sql, PastMoment.indexOf(moment), timeout, output);
         output.finish();
     }
 

@@ -58,14 +58,19 @@ public final class ReplayCommand extends PrintingCommand {
         Moment moment = NodeHistory.resolve(data, reading(), to);
         try (OpenPast open = OpenPast.of(data);
                 ProgressLine progress = ProgressLine.on(err, "replaying the journal")) {
-            OpenPast.Copied copied = target.write(data, open, moment, progress, this::note);
+            CopyTarget.Written written = target.write(data, open, moment, progress);
+            progress.clear();
+            written.warnings().forEach(this::note);
+            OpenPast.Copied copied = written.copied();
             json.text()
                     .println(
                             target.location()
                                     + ": written, with the tree as of entry "
                                     + copied.index());
             List<String> leftOut = copied.leftOut().stream().map(Names::toText).sorted().toList();
-            json.print(new Replayed(target.location().toString(), copied.index(), leftOut));
+            json.print(
+                    new Replayed(target.location().toString(), copied.index(), leftOut),
+                    written.warnings());
             copied.requireWhole();
         }
     }

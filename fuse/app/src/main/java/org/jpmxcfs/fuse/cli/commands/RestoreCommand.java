@@ -36,9 +36,8 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
-import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
@@ -116,6 +115,8 @@ public final class RestoreCommand extends PrintingCommand {
             List<String> findings,
             List<String> remarks) {}
 
+    private record Planned(String name, RestorationPlan plan, List<String> warnings) {}
+
     /** An action; its trouble is null if it has none. */
     private record Step(String kind, String path, String trouble) {}
 
@@ -149,7 +150,8 @@ public final class RestoreCommand extends PrintingCommand {
 
     /** The path that the argument stands for, which may name a guest. */
     private String resolved(TreePath given, HistoryReader history) throws IOException {
-        return history.subject(path, given.name(), history.indexAt(Optional.ofNullable(at))).path();
+        Optional<PastMoment> moment = history.locate(Optional.ofNullable(at));
+        return history.subject(path, given.name(), PastMoment.indexOf(moment)).path();
     }
 
     /** Without a daemon, nothing else has said what the data directory lacks. */
@@ -168,35 +170,33 @@ public final class RestoreCommand extends PrintingCommand {
     }
 
     private void copy(TreePath given) throws IOException {
-        record Copy(CopyTarget target, OpenPast.Copied copied) {}
+
         DataDirectory data = dataDir.withJournalOf(given);
         warnOfDamage(data);
-        Copy copy =
+        CopyTarget.Written copy =
                 NodeHistory.read(
                         data,
                         reading(),
                         history -> {
                             CopyTarget target = CopyTarget.of(into, resolved(given, history));
                             Optional<Moment> wanted = history.resolve(Optional.ofNullable(at));
-                            return new Copy(
-                                    target,
-                                    history.readPast(
-                                            past -> {
-                                                Moment last =
-                                                        Moment.after(past.timeline().lastIndex());
-                                                return target.write(
-                                                        data,
-                                                        past,
-                                                        wanted.orElse(last),
-                                                        history.progress(),
-                                                        this::note);
-                                            }));
+                            return history.readPast(
+                                    past -> {
+                                        Moment last = Moment.after(past.timeline().lastIndex());
+                                        return target.write(
+                                                data,
+                                                past,
+                                                wanted.orElse(last),
+                                                history.progress());
+                                    });
                         });
-        Path written = copy.target().location().resolve(Names.toText(copy.target().treePath()));
-        out.println(
-                json.isWanted()
-                        ? StatusJson.tree(copy.copied())
-                        : "%s: written, as of entry %d".formatted(written, copy.copied().index()));
+        copy.warnings().forEach(this::note);
+        if (json.isWanted()) {
+            json.print(copy.copied(), copy.warnings());
+        } else {
+            out.println(
+                    "%s: written, as of entry %d".formatted(copy.path(), copy.copied().index()));
+        }
         copy.copied().requireWhole();
     }
 
@@ -243,21 +243,26 @@ public final class RestoreCommand extends PrintingCommand {
                 .run(plan, treePath.mount().status());
     }
 
+    private Planned plan(TreePath treePath, RestorationTarget target, HistoryReader history)
+            throws IOException {
+        PastMoment moment = history.locate(at);
+        Subject subject = history.subject(path, treePath.name(), OptionalLong.of(moment.index()));
+        String name = subject.path();
+        return new Planned(
+                name,
+                moment.read(() -> history.planRestore(name, moment.index(), target, isExact)),
+                history.warnings(subject, moment, any -> true));
+    }
+
     private void restore(TreePath treePath) throws IOException {
         RestorationTarget target = api.target(treePath.mount());
-        record Planned(String name, RestorationPlan plan) {}
         Planned planned =
                 NodeHistory.read(
                         dataDir.withJournalOf(treePath),
                         reading(),
-                        history -> {
-                            String name = resolved(treePath, history);
-                            return new Planned(
-                                    name,
-                                    history.planRestore(
-                                            name, history.indexAt(at), target, isExact));
-                        });
+                        history -> plan(treePath, target, history));
         RestorationPlan plan = planned.plan();
+        planned.warnings().forEach(this::note);
         PrintWriter people = json.isWanted() ? err : out;
         List<PlanPreview.Item> items = PlanPreview.of(plan);
         List<String> findings = new ArrayList<>();
@@ -271,7 +276,10 @@ public final class RestoreCommand extends PrintingCommand {
                             .formatted(
                                     Printable.path(planned.name()),
                                     plan.notes().isEmpty() && plan.kept().isEmpty()
-                                            ? "is as it was then"
+                                            ? "is as it was "
+                                                    + (planned.warnings().isEmpty()
+                                                            ? "then"
+                                                            : "before the gap")
                                             : "differs only in parts that a restore never changes"));
         } else if (!isDry && !items.isEmpty()) {
             yes.askIfTyped("Restore it?");
@@ -279,18 +287,9 @@ public final class RestoreCommand extends PrintingCommand {
         List<String> kept = plan.kept().stream().sorted().map(Printable::path).toList();
         kept.forEach(file -> people.println("keep     " + file));
         List<Step> steps = carryOut(plan, people);
-        if (json.isWanted()) {
-            out.println(
-                    StatusJson.tree(
-                            new Answer(
-                                    isDry,
-                                    steps,
-                                    kept,
-                                    items,
-                                    plan.notes(),
-                                    findings,
-                                    plan.remarks())));
-        }
+        json.print(
+                new Answer(isDry, steps, kept, items, plan.notes(), findings, plan.remarks()),
+                planned.warnings());
         long failed = steps.stream().filter(step -> step.trouble != null).count();
         if (failed > 0 && !isDry) {
             throw new UserException(

@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.service.HistoryReader.PastFile;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -60,9 +61,9 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
     @Override
     protected void run() throws IOException {
         PastFile found = read();
-        found.caveat().ifPresent(this::note);
+        found.warnings().forEach(this::note);
         if (json.isWanted()) {
-            json.print(forPrograms(found));
+            json.print(forPrograms(found), found.warnings());
         } else {
             print(found.version().content().orElseGet(() -> names(found.children())), out);
         }
@@ -75,10 +76,10 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
                         dataDir.withJournalOf(treePath),
                         reading(),
                         history -> {
-                            long index = history.indexAt(at);
+                            PastMoment moment = history.locate(at);
+                            OptionalLong index = OptionalLong.of(moment.index());
                             return history.fileAt(
-                                    history.subject(path, treePath.name(), OptionalLong.of(index)),
-                                    index);
+                                    history.subject(path, treePath.name(), index), moment);
                         });
         if (found.version().content().filter(RemovedContent::isIn).isPresent()) {
             throw new UserException(

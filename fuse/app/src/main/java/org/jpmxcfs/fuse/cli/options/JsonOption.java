@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.cli.options;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
+import java.util.List;
 import org.jpmxcfs.fuse.status.StatusJson;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -24,10 +26,19 @@ public final class JsonOption {
         return wanted ? command.commandLine().getErr() : command.commandLine().getOut();
     }
 
+    /** Prints one object of a result, with the warnings about that result. */
+    public void print(ObjectNode object, List<String> warnings) {
+        if (wanted) {
+            command.commandLine().getOut().println(StatusJson.withWarnings(object, warnings));
+        }
+    }
+
+    public void print(Record result, List<String> warnings) {
+        print(StatusJson.tree(result), warnings);
+    }
+
     /** Prints the result of such a command as one line, if JSON is wanted. */
     public void print(Record result) {
-        if (wanted) {
-            command.commandLine().getOut().println(StatusJson.tree(result));
-        }
+        print(result, List.of());
     }
 }

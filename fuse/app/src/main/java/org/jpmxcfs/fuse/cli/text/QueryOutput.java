@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 
@@ -28,16 +29,24 @@ public final class QueryOutput implements GuardedQuery.Rows {
 
     private final PrintWriter out;
     private final Form form;
+    private final List<String> warnings;
     private final Consumer<UserException> abort;
     private final boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
     private List<String> columns = List.of();
     private TextTable table;
     private long charCount; // since the output was last flushed
 
-    /** {@code abort} ends the process; see {@link GuardedQuery.Rows#unstoppable}. */
-    public QueryOutput(PrintWriter out, Form form, Consumer<UserException> abort) {
+    /**
+     * Begins a result.
+     *
+     * @param warnings about the result, for each row of JSON
+     * @param abort ends the process; see {@link GuardedQuery.Rows#unstoppable}
+     */
+    public QueryOutput(
+            PrintWriter out, Form form, List<String> warnings, Consumer<UserException> abort) {
         this.out = out;
         this.form = form;
+        this.warnings = warnings;
         this.abort = abort;
     }
 
@@ -81,7 +90,8 @@ public final class QueryOutput implements GuardedQuery.Rows {
     }
 
     private ObjectNode json(List<Optional<Object>> values) {
-        ObjectNode row = Facts.object();
+        // A column with the name of that field replaces the warnings.
+        ObjectNode row = StatusJson.withWarnings(Facts.object(), warnings);
         for (int i = 0; i < columns.size(); i++) {
             Object value = values.get(i).orElse(null);
             if (value instanceof Long number) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.files.Printable;
@@ -14,6 +15,8 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastMoment;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.trial.Trial;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
 record ChangeEndpoints(ApiContext context) {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeEndpoints.class);
 
-    private record Prepared(long index, RestorationPlan plan) {}
+    private record Prepared(long index, RestorationPlan plan, List<String> warnings) {}
 
     /** Plans a restoration and, unless it is a dry run, carries it out. */
     WebResponse restore(ApiRequest request) throws IOException {
@@ -61,15 +64,19 @@ record ChangeEndpoints(ApiContext context) {
         answer.set("actions", actions(prepared, path, isDry));
         prepared.plan.notes().forEach(answer.putArray("notes")::add);
         prepared.plan.remarks().forEach(answer.putArray("remarks")::add);
-        return ApiJson.answer(answer);
+        return ApiJson.answer(StatusJson.withWarnings(answer, prepared.warnings));
     }
 
     private Prepared prepare(String path, Moment at, Author by) throws IOException {
         return context.plan(
                 by,
                 (history, now) -> {
-                    long index = history.indexAt(at);
-                    return new Prepared(index, history.planRestore(path, index, now, false));
+                    PastMoment moment = history.locate(at);
+                    long index = moment.index();
+                    return new Prepared(
+                            index,
+                            moment.read(() -> history.planRestore(path, index, now, false)),
+                            moment.warnings(path));
                 });
     }
 

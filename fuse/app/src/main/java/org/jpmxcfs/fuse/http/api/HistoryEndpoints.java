@@ -18,6 +18,8 @@ import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.PastMoment;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.NodeNames;
@@ -125,19 +127,23 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
     }
 
     WebResponse compare(ApiRequest request) throws IOException {
+        record Result(Comparison compared, List<String> warnings) {}
         String path = request.path();
+        Subject subject = new Subject.OfPath(path);
         Optional<Moment> from = request.moment("from");
         Optional<Moment> to = request.moment("to");
         Predicate<String> isWanted = files(request, path);
-        Comparison compared =
+        Result result =
                 context.read(
-                        history ->
-                                history.compare(
-                                        new Subject.OfPath(path),
-                                        from,
-                                        to,
-                                        isWanted,
-                                        COMPARED_BYTES_MAX));
+                        history -> {
+                            Optional<PastMoment> end = history.locate(to);
+                            Optional<PastMoment> start = history.locate(from);
+                            return new Result(
+                                    history.compare(
+                                            subject, start, end, isWanted, COMPARED_BYTES_MAX),
+                                    history.warnings(subject, start, end, request::maySee));
+                        });
+        Comparison compared = result.compared();
         request.logReading(path);
         List<FileDifference> files =
                 compared.files().stream()
@@ -149,7 +155,8 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
         DifferenceJson json = new DifferenceJson(path, request::visible);
         files.stream().limit(FILES_MAX).forEach(file -> shown.add(json.of(file)));
         long further = compared.further().stream().filter(request::maySee).count();
-        return ApiJson.answer(answer.put("more", files.size() - shown.size() + further));
+        answer.put("more", files.size() - shown.size() + further);
+        return ApiJson.answer(StatusJson.withWarnings(answer, result.warnings()));
     }
 
     WebResponse watch(ApiRequest request) throws IOException {

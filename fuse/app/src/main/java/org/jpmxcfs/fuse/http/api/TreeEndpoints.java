@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -46,7 +48,7 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
 
     @FunctionalInterface
     private interface PastAnswer {
-        WebResponse of(PastState then) throws IOException;
+        WebResponse of(PastState then, PastMoment moment) throws IOException;
     }
 
     WebResponse tree(ApiRequest request) throws IOException {
@@ -57,7 +59,14 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         }
         return readAt(
                 at.get(),
-                then -> ApiJson.answer(page(request, then.tree(), new GuestNames(), path)));
+                (then, moment) -> {
+                    if (then.tree().find(path) == null) {
+                        throw PastState.notThere(path, then.index());
+                    }
+                    ObjectNode page = page(request, then.tree(), new GuestNames(), path);
+                    return ApiJson.answer(
+                            StatusJson.withWarnings(page, moment.warnings(path, request::maySee)));
+                });
     }
 
     private static ObjectNode page(ApiRequest request, Tree tree, GuestNames names, String path)
@@ -135,27 +144,32 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         request.logReading(path);
         return at.isEmpty()
                 ? content(request, context.tree().get(), path)
-                : readAt(at.get(), then -> content(request, then, path));
+                : readAt(at.get(), (then, moment) -> content(request, then, moment, path));
     }
 
     private WebResponse readAt(Moment at, PastAnswer answer) throws IOException {
         return context.read(
                 history -> {
-                    long index = history.indexAt(at);
+                    PastMoment moment = history.locate(at);
                     return history.readPast(
                             past -> {
-                                try (PastState then = past.at(index, history.progress())) {
-                                    return answer.of(then);
+                                try (PastState then = past.at(moment.index(), history.progress())) {
+                                    return moment.read(() -> answer.of(then, moment));
                                 }
                             });
                 });
     }
 
-    private static WebResponse content(ApiRequest request, PastState then, String path)
-            throws IOException {
+    private static WebResponse content(
+            ApiRequest request, PastState then, PastMoment moment, String path) throws IOException {
         String name = then.nameOf(path);
         request.path(Names.toText(name)); // it may have been private under that name
-        return content(request, then.tree(), name);
+        WebResponse content = content(request, then.tree(), name);
+        // A header cannot have every name of a file.
+        return moment.warnings(name, any -> false).stream()
+                .findFirst()
+                .map(warning -> content.with("jpmxcfs-warning", warning))
+                .orElse(content);
     }
 
     private static WebResponse content(ApiRequest request, Tree tree, String path) throws Problem {

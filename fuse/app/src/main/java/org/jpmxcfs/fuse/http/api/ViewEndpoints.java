@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 
@@ -93,7 +94,19 @@ record ViewEndpoints(ApiContext context) {
         }
         Subject subject =
                 guest.isPresent() ? guest.get() : view.guests().guestOrPath("", path, index);
-        return ApiJson.answer(json(subject, history.blame(subject, index)));
+        ObjectNode answer = json(subject, history.blame(subject, index));
+        return ApiJson.answer(StatusJson.withWarnings(answer, warnings(request, history, subject)));
+    }
+
+    /** The view answers also for a moment that the history refuses, so that becomes a warning. */
+    private static List<String> warnings(ApiRequest request, HistoryReader history, Subject subject)
+            throws IOException {
+        Optional<Moment> at = request.moment("at");
+        try {
+            return history.warningsOfSettings(subject, history.locate(at), request::maySee);
+        } catch (UserException refusal) {
+            return List.of(refusal.getMessage());
+        }
     }
 
     private static ObjectNode json(Subject subject, List<Blame> all) {

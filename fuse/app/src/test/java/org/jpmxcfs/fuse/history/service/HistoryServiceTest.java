@@ -122,7 +122,8 @@ class HistoryServiceTest {
                                 Duration.ZERO,
                                 history ->
                                         history.fileAt(
-                                                Subject.OfPath.EVERYTHING, story.lastIndex())));
+                                                Subject.OfPath.EVERYTHING,
+                                                history.locate(Moment.after(story.lastIndex())))));
     }
 
     @Test
@@ -160,7 +161,7 @@ class HistoryServiceTest {
                                     () ->
                                             resident.read(
                                                     ProgressListener.NONE,
-                                                    it -> it.indexAt(Moment.after(1))));
+                                                    it -> it.locate(Moment.after(1)).index()));
                     DaemonThreads.create("other", other).start();
                     throw new IOException("entry " + assertDoesNotThrow(() -> other.get()));
                 };

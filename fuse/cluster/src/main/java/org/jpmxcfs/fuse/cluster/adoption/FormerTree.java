@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.data.NodeRecord.Adoption;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -35,9 +36,11 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * The tree that a node had before it joined its cluster.
  *
  * @param place where it is stored, for people
+ * @param warnings why it may not be the tree that was asked for
  * @param source is open as long as the tree is used
  */
-public record FormerTree(Tree tree, String place, Closeable source) implements AutoCloseable {
+public record FormerTree(Tree tree, String place, List<String> warnings, Closeable source)
+        implements AutoCloseable {
     private static final String PUT_ASIDE = "before-join";
     private static final String DUMP = ".sql.gz";
 
@@ -136,10 +139,12 @@ public record FormerTree(Tree tree, String place, Closeable source) implements A
             throws IOException {
         OpenPast past = OpenPast.of(data);
         try {
-            PastState state = past.at(moment, progress);
+            PastMoment located = past.locate(moment);
+            PastState state = past.at(located.index(), progress);
             return new FormerTree(
                     state.tree(),
                     "the history after entry " + state.index(),
+                    located.warnings(""),
                     () -> {
                         state.close();
                         past.close();
@@ -159,7 +164,7 @@ public record FormerTree(Tree tree, String place, Closeable source) implements A
                         : DatabaseReader.openEdited(database);
         try {
             Tree tree = reader.loadEdited(new ArrayList<>());
-            return new FormerTree(tree, file.toString(), reader::close);
+            return new FormerTree(tree, file.toString(), List.of(), reader::close);
         } catch (IOException | RuntimeException e) {
             reader.close();
             throw e;

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
 import org.jpmxcfs.fuse.files.Printable;
@@ -37,7 +38,9 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PastFiles;
@@ -72,10 +75,10 @@ public final class HistoryReader implements AutoCloseable {
      * What was at a path after an entry.
      *
      * @param children the contents of a directory; empty for a file
-     * @param caveat what they may lack; see {@link OpenPast#caveatAt}
+     * @param warnings see {@link PastMoment}
      */
     public record PastFile(
-            long index, PathVersion version, List<Attributes> children, Optional<String> caveat) {}
+            long index, PathVersion version, List<Attributes> children, List<String> warnings) {}
 
     HistoryReader(HistoryService service, ProgressListener progress) {
         this.service = service;
@@ -104,14 +107,68 @@ public final class HistoryReader implements AutoCloseable {
 
     // --- moments and subjects -------------------------------------------------------------------
 
-    /** The last entry at a moment, which must be in reach of the history; empty without one. */
-    public OptionalLong indexAt(Optional<Moment> moment) throws IOException {
-        return moment.isEmpty() ? OptionalLong.empty() : OptionalLong.of(indexAt(moment.get()));
+    /** See {@link OpenPast#locate}. */
+    public PastMoment locate(Moment moment) throws IOException {
+        Moment resolved = resolve(moment);
+        return readPast(past -> past.locate(resolved));
     }
 
-    public long indexAt(Moment moment) throws IOException {
-        Moment resolved = resolve(moment);
-        return readPast(past -> resolved.index(past.timeline()));
+    public Optional<PastMoment> locate(Optional<Moment> moment) throws IOException {
+        return moment.isEmpty() ? Optional.empty() : Optional.of(locate(moment.get()));
+    }
+
+    /** Why a guest's configuration, a file or a directory may have been different at a moment. */
+    public List<String> warnings(Subject subject, PastMoment moment, Predicate<String> maySee)
+            throws IOException {
+        Optional<PathVersion> ofGuest =
+                subject instanceof Subject.OfGuest of && moment.isInGap()
+                        ? readPast(past -> of.guest().fileAt(past, moment.index(), progress))
+                        : Optional.empty();
+        return moment.warnings(ofGuest.map(PathVersion::path).orElse(subject.path()), maySee);
+    }
+
+    /** The same for both ends of a comparison. */
+    public List<String> warnings(
+            Subject subject,
+            Optional<PastMoment> from,
+            Optional<PastMoment> to,
+            Predicate<String> maySee)
+            throws IOException {
+        Set<String> warnings = new LinkedHashSet<>();
+        for (PastMoment end : Stream.of(from, to).flatMap(Optional::stream).toList()) {
+            warnings.addAll(warnings(subject, end, maySee));
+        }
+        return List.copyOf(warnings);
+    }
+
+    /**
+     * The same for settings from the view, which keeps the last known ones of a file while its
+     * content is lost or redacted.
+     */
+    public List<String> warningsOfSettings(
+            Subject subject, Optional<PastMoment> at, Predicate<String> maySee) throws IOException {
+        if (at.isEmpty()) {
+            return List.of();
+        }
+        PastMoment moment = at.get();
+        // A guest's settings include its firewall, which is in another directory.
+        String directory = subject instanceof Subject.OfGuest ? "" : subject.path();
+        List<String> warnings = new ArrayList<>(moment.warnings(directory, maySee));
+        for (String path : view().opaquePathsAt(moment.index())) {
+            if (subject.includes(path) && maySee.test(path) && isRemoved(path, moment.index())) {
+                warnings.add(
+                        "%s: its content at that moment was removed from the history, so its last known settings are used"
+                                .formatted(Printable.path(path)));
+            }
+        }
+        return warnings;
+    }
+
+    private boolean isRemoved(String path, long index) throws IOException {
+        return readPast(past -> new PastFiles(past.timeline(), progress).at(path, index))
+                .flatMap(PathVersion::content)
+                .filter(RemovedContent::isIn)
+                .isPresent();
     }
 
     /** The same moment, with the number of a change in place of its name. */
@@ -275,18 +332,20 @@ public final class HistoryReader implements AutoCloseable {
 
     // --- contents -------------------------------------------------------------------------------
 
-    /** A guest's configuration, a file or a directory after an entry; fails if it was not there. */
-    public PastFile fileAt(Subject subject, long index) throws IOException {
+    /** A guest's configuration, a file or a directory at a moment; fails if it was not there. */
+    public PastFile fileAt(Subject subject, PastMoment moment) throws IOException {
+        long index = moment.index();
         return readAbout(
                 subject,
                 past -> {
-                    PathVersion version = subject.at(past, index, progress);
+                    PathVersion version = moment.read(() -> subject.at(past, index, progress));
+                    String path = version.path();
                     if (!version.isDirectory()) {
-                        return new PastFile(index, version, List.of(), Optional.empty());
+                        return new PastFile(index, version, List.of(), moment.warnings(path));
                     }
                     try (PastState then = past.at(index, progress)) {
                         return new PastFile(
-                                index, version, then.list(version.path()), past.caveatAt(index));
+                                index, version, then.list(path), moment.warningsOfDirectory(path));
                     }
                 });
     }
@@ -301,17 +360,15 @@ public final class HistoryReader implements AutoCloseable {
      */
     public Comparison compare(
             Subject subject,
-            Optional<Moment> from,
-            Optional<Moment> to,
+            Optional<PastMoment> from,
+            Optional<PastMoment> to,
             Predicate<String> isWanted,
             long bytesMax)
             throws IOException {
         long last =
-                to.isPresent() ? indexAt(to.get()) : readPast(past -> past.timeline().lastIndex());
+                to.isPresent() ? to.get().index() : readPast(past -> past.timeline().lastIndex());
         long first =
-                from.isPresent()
-                        ? indexAt(from.get())
-                        : beforeNewestChange(subject, isWanted, last);
+                from.isPresent() ? from.get().index() : beforeNewestChange(subject, isWanted, last);
         if (first > last) {
             throw new UserException(
                     "--from is entry %s, which is after --to, entry %s; swap the two"
@@ -433,18 +490,14 @@ public final class HistoryReader implements AutoCloseable {
     }
 
     /** If the reading fails, {@linkplain #suggestLongerPaths suggests} what may have been meant. */
-    private <T> T withSuggestion(Subject subject, Reading<T> reading) throws IOException {
+    private <T> T withSuggestion(Subject subject, PastMoment.Reading<T> reading)
+            throws IOException {
         try {
             return reading.run();
         } catch (UserException failed) {
             suggestLongerPaths(subject);
             throw failed;
         }
-    }
-
-    @FunctionalInterface
-    private interface Reading<T> {
-        T run() throws IOException;
     }
 
     /** As {@link #readPast}, for a query that may wait for Proxmox or for the view. */

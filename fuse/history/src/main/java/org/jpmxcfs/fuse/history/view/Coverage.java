@@ -1,16 +1,14 @@
 package org.jpmxcfs.fuse.history.view;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /**
@@ -20,10 +18,6 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 public final class Coverage {
     /** The last version of a period that goes on. */
     public static final long OPEN = Long.MAX_VALUE;
-
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
-    private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern(" z", Locale.ROOT);
 
     /**
      * A history has all steps after one version, up to another.
@@ -104,11 +98,9 @@ public final class Coverage {
 
         /** The words of its row. */
         public String words(ZoneId zone) {
-            var to = Instant.ofEpochMilli(toMillis).atZone(zone);
             return isStart()
                     ? (isDeleted ? "deleted up to " : "not recorded before ")
-                            + TIME.format(to)
-                            + ZONE.format(to)
+                            + TimeText.withZone(toMillis, zone)
                     : (isDeleted ? "lost " : "not recorded ") + span(List.of(this), zone);
         }
 
@@ -211,12 +203,15 @@ public final class Coverage {
     }
 
     private static String span(List<Gap> gaps, ZoneId zone) {
-        var from = Instant.ofEpochMilli(gaps.get(0).timeMillis()).atZone(zone);
-        var to = Instant.ofEpochMilli(gaps.get(gaps.size() - 1).toMillis).atZone(zone);
-        String end = TIME.format(to) + ZONE.format(to);
+        long from = gaps.get(0).timeMillis();
+        long to = gaps.get(gaps.size() - 1).toMillis;
         return gaps.size() == 1
-                ? "from %s to %s".formatted(TIME.format(from), end)
-                : "in %d gaps between %s and %s".formatted(gaps.size(), TIME.format(from), end);
+                ? TimeText.span(from, to, zone)
+                : "in %d gaps between %s and %s"
+                        .formatted(
+                                gaps.size(),
+                                TimeText.local(from, zone),
+                                TimeText.withZone(to, zone));
     }
 
     /** What a query could not search, as a sentence; empty if its period has no gap. */

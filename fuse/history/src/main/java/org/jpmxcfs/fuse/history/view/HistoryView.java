@@ -342,6 +342,19 @@ public final class HistoryView implements AutoCloseable {
         return database.number(sql, head.number(), path) > 0;
     }
 
+    /** The files whose newest change up to an entry has a version that cannot be read. */
+    public List<String> opaquePathsAt(long index) throws IOException {
+        return database.list(
+                """
+                SELECT p.path FROM files f JOIN paths p ON p.id = f.path
+                WHERE f.is_opaque AND f.first <= ?1 AND NOT EXISTS (
+                    SELECT 1 FROM files later
+                    WHERE later.path = f.path AND later.first > f.first AND later.first <= ?1)
+                ORDER BY p.path""",
+                row -> row.text(1),
+                index);
+    }
+
     /** The number of changes that have one of these entries as a step. */
     public long countChangesAt(List<Long> entries) throws IOException {
         return database.number(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
 import org.jpmxcfs.fuse.cli.options.PlanOptions;
@@ -203,7 +204,8 @@ final class NodeAdoptCommand extends PrintingCommand {
                                 .map(edit -> new Change(Names.toText(edit.path()), edit.lines()))
                                 .toList(),
                         plan.leftOut(),
-                        plan.warnings(),
+                        Stream.concat(former.warnings().stream(), plan.warnings().stream())
+                                .toList(),
                         plan.taken().isEmpty() ? null : plan.offer()),
                 options.json.isWanted(),
                 out);

@@ -5,7 +5,11 @@ import { moment } from '../text.js';
 import { signature } from './changes.js';
 
 /** What /blame tells, without snapshots. Each setting leads to its changes. */
-export function blameList({ guest, settings }) {
+export function blameList(blame) {
+  return html`${(blame.warnings ?? []).map(warning => html`<p class="notice bad">${warning}</p>`)}${settingList(blame)}`;
+}
+
+function settingList({ guest, settings }) {
   const shown = settings.filter(({ internal }) => !internal);
   if (!guest || shown.length === 0) {
     return html`<p class="empty">There are no settings at this moment.</p>`;

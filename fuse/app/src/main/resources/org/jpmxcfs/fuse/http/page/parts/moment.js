@@ -8,7 +8,7 @@ import { address, current, go } from '../route.js';
 import { moment } from '../text.js';
 import { person } from './changes.js';
 import { editOf } from './edits.js';
-import { report } from './notice.js';
+import { report, tell } from './notice.js';
 
 const QUIET_MILLIS = 120;
 
@@ -31,7 +31,10 @@ export function openMoment(place, signal) {
     pick: event => {
       const at = new Date(event.target.value);
       if (!Number.isNaN(at.getTime())) {
-        ask('tree', { at: at.toISOString(), limit: 1 }, signal).then(({ index }) => goTo(index), report);
+        ask('tree', { at: at.toISOString(), limit: 1 }, signal).then(({ index, warnings = [] }) => {
+          warnings.forEach(warning => tell(warning, 'bad'));
+          goTo(index);
+        }, report);
       }
     },
     step: count => () => goTo((state.index ?? state.last) + count),

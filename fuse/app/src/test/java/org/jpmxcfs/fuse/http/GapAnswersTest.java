@@ -1,0 +1,69 @@
+package org.jpmxcfs.fuse.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.jpmxcfs.fuse.cli.InterruptedNode;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the routes say about a time at which the node has recorded nothing. */
+@Tag("slow")
+class GapAnswersTest {
+    private static final String GUEST = InterruptedNode.pathOf(100);
+    private static final String GAP = "in a gap of the history";
+
+    @AutoClose private ServedNode node;
+    private Instant time;
+
+    @BeforeEach
+    void missChanges(@TempDir Path directory) throws Exception {
+        try (InterruptedNode observer = new InterruptedNode(directory)) {
+            observer.save(100);
+            observer.begin(InterruptedNode.Outage.STOPPED_OBSERVER);
+            observer.save(100);
+            time = observer.now();
+            observer.write("priv/shadow.cfg");
+            observer.catchUp();
+            observer.stop();
+            node = new ServedNode(observer.data().path());
+        }
+    }
+
+    @Test
+    void shouldNameTheGapInEachAnswer() throws Exception {
+        ServedNode.Client client = node.login();
+        String restore =
+                "{\"path\": \"%s\", \"at\": \"%s\", \"dryRun\": true}".formatted(GUEST, time);
+
+        for (String route : List.of("/tree?at=", "/compare?from=", "/blame?guest=100&at=")) {
+            assertTrue(client.json(route + time).at("/warnings/0").asText().contains(GAP), route);
+        }
+        HttpResponse<String> file = client.get("/api/v1/file?path=" + GUEST + "&at=" + time);
+        assertTrue(file.headers().firstValue("jpmxcfs-warning").orElseThrow().contains(GAP));
+        assertTrue(client.send("POST", "/api/v1/restore", restore).body().contains(GAP));
+        HttpResponse<String> missing = client.get("/api/v1/tree?path=other&at=" + time);
+        assertEquals(404, missing.statusCode());
+        assertTrue(missing.body().contains(GAP), missing::body);
+        assertFalse(client.json("/tree?at=now").has("warnings"));
+    }
+
+    @Test
+    void shouldNameNoSecretFileToAReadOnlyToken() throws Exception {
+        ServedNode.Client reader = node.token("report", /* isReadOnly= */ true);
+
+        for (String route : List.of("/tree?at=", "/compare?from=", "/blame?guest=100&at=")) {
+            String warning = reader.json(route + time).at("/warnings/0").asText();
+            assertTrue(warning.endsWith("changed within the gap: " + GUEST), warning);
+        }
+        assertTrue(node.login().json("/tree?at=" + time).toString().contains("priv/shadow.cfg"));
+    }
+}

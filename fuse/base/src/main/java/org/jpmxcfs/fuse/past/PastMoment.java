@@ -1,0 +1,141 @@
+package org.jpmxcfs.fuse.past;
+
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.materializer.history.Timeline;
+
+/**
+ * What the history knows about a moment; the only place that decides this.
+ *
+ * <ul>
+ *   <li>A moment outside the history, or among entries that were lost, is refused.
+ *   <li>A time whose writes were never recorded gets the state before that gap, with a warning.
+ *       Such a gap reaches back to the last recorded write, so the state is often the wanted one.
+ *   <li>A state from the archive lacks HA's status, which matters only for a directory.
+ * </ul>
+ */
+public final class PastMoment {
+    private static final int NAMED_PATHS_MAX = 5;
+
+    private final long index;
+    private final boolean isArchived;
+    private final Optional<UnrecordedPeriod> gap;
+
+    /** Reads something of the state at this moment. */
+    @FunctionalInterface
+    public interface Reading<T> {
+        T run() throws IOException;
+    }
+
+    private PastMoment(long index, boolean isArchived, Optional<UnrecordedPeriod> gap) {
+        this.index = index;
+        this.isArchived = isArchived;
+        this.gap = gap;
+    }
+
+    static PastMoment of(OpenPast past, Moment moment) throws IOException {
+        Timeline timeline = past.timeline();
+        if (moment.asTime().isEmpty()) {
+            long index = moment.asIndex().orElseThrow();
+            timeline.requireKnown(index);
+            return new PastMoment(index, timeline.isArchived(index), Optional.empty());
+        }
+        long timeMillis = moment.asTime().get().toEpochMilli();
+        long index = timeline.indexAt(timeMillis);
+        timeline.requireKnown(index);
+        if (index < timeline.lastIndex()) {
+            timeline.requireKnown(index + 1); // lost entries have the time of their end
+        }
+        return new PastMoment(
+                index, timeline.isArchived(index), UnrecordedPeriod.at(past, index, timeMillis));
+    }
+
+    /** The last recorded entry at this moment. */
+    public long index() {
+        return index;
+    }
+
+    /** The same for a moment that may not be given. */
+    public static OptionalLong indexOf(Optional<PastMoment> moment) {
+        return moment.stream().mapToLong(PastMoment::index).findFirst();
+    }
+
+    public boolean isInGap() {
+        return gap.isPresent();
+    }
+
+    /** Why a file or directory may have been different at this moment; empty if it was not. */
+    public List<String> warnings(String path) {
+        return warnings(path, any -> true);
+    }
+
+    /** The same for a user who may not learn the names of all files. */
+    public List<String> warnings(String path, Predicate<String> maySee) {
+        return gap
+                .filter(period -> !period.unchangedFiles().contains(path))
+                .map(
+                        period ->
+                                "%s, so the state before the gap is used%s"
+                                        .formatted(describe(period), changes(period, path, maySee)))
+                .stream()
+                .toList();
+    }
+
+    /** As {@link #warnings(String)}, for a directory with all its files, including HA's. */
+    public List<String> warningsOfDirectory(String path) {
+        List<String> warnings = new ArrayList<>(warnings(path));
+        if (isArchived) {
+            warnings.add(
+                    "the tree of entry %d comes from the archive: HA's status files were not kept, and its locks may be outdated"
+                            .formatted(index));
+        }
+        return warnings;
+    }
+
+    /** Runs a reading. If that misses a file that may have existed in the gap, names the gap. */
+    public <T> T read(Reading<T> reading) throws IOException {
+        try {
+            return reading.run();
+        } catch (NotThereException missing) {
+            throw gap.map(
+                            period ->
+                                    describe(period)
+                                            + ", and before the gap "
+                                            + missing.getMessage())
+                    .map(NotThereException::new)
+                    .orElse(missing);
+        }
+    }
+
+    private static String describe(UnrecordedPeriod period) {
+        return "the given time is in a gap of the history (%s)"
+                .formatted(period.words(ZoneId.systemDefault()));
+    }
+
+    private static String changes(UnrecordedPeriod period, String path, Predicate<String> maySee) {
+        List<String> changed =
+                period.changedPaths().stream()
+                        .filter(one -> path.isEmpty() || (one + "/").startsWith(path + "/"))
+                        .filter(maySee)
+                        .toList();
+        if (changed.isEmpty()) {
+            return "";
+        }
+        int unnamedCount = changed.size() - NAMED_PATHS_MAX;
+        return changed.stream()
+                .limit(NAMED_PATHS_MAX)
+                .map(Printable::path)
+                .collect(
+                        Collectors.joining(
+                                ", ",
+                                "; changed within the gap: ",
+                                unnamedCount > 0 ? " and %d more".formatted(unnamedCount) : ""));
+    }
+}

@@ -1,0 +1,153 @@
+package org.jpmxcfs.fuse.past;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DatabaseFingerprint;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Replayer;
+import org.jpmxcfs.materializer.history.Timeline;
+import org.jpmxcfs.materializer.history.TransferSummary;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Tree;
+
+/**
+ * A gap of the history, as seen from a time within it. It begins with the last recorded write, and
+ * ends with the state transfers that stand for the missing writes.
+ *
+ * @param toMillis empty if the gap lasts until now, because no daemon records
+ * @param changedPaths the configuration that is known to have changed within the gap
+ * @param unchangedFiles the files that have had one version throughout the gap
+ */
+record UnrecordedPeriod(
+        long fromMillis,
+        OptionalLong toMillis,
+        List<String> changedPaths,
+        Set<String> unchangedFiles) {
+
+    /** The gap that contains a time, whose last entry has this index; empty if there is none. */
+    static Optional<UnrecordedPeriod> at(OpenPast past, long index, long timeMillis)
+            throws IOException {
+        Timeline timeline = past.timeline();
+        if (index == timeline.lastIndex()) {
+            return mayMissChanges(past)
+                    ? Optional.of(afterLastEntry(timeline))
+                            .filter(gap -> gap.fromMillis < timeMillis)
+                    : Optional.empty();
+        }
+        if (!precedesTransfer(timeline, index)) {
+            return Optional.empty();
+        }
+        // An archive omits HA's writes, so the gap may begin long after the entry.
+        return ofTransfersAfter(timeline, index)
+                .filter(gap -> !timeline.isArchived(index) || gap.fromMillis <= timeMillis);
+    }
+
+    /** Whether no daemon records, while pmxcfs or other nodes can change the tree. */
+    private static boolean mayMissChanges(OpenPast past) throws IOException {
+        DataDirectory data = past.stored().data();
+        if (DataDirLock.isTaken(data)) {
+            return DataDirLock.isTakenByPmxcfs(data);
+        }
+        return Files.exists(data.observerMark())
+                || !past.isAlone()
+                || DatabaseFingerprint.isWrittenSinceStop(data);
+    }
+
+    private static UnrecordedPeriod afterLastEntry(Timeline timeline) throws IOException {
+        try (JournalReader reader = timeline.entriesFrom(timeline.lastIndex())) {
+            return new UnrecordedPeriod(
+                    reader.next().timeMillis(), OptionalLong.empty(), List.of(), Set.of());
+        }
+    }
+
+    /** Spares most questions the replay. Lines of the cluster log may come before a transfer. */
+    private static boolean precedesTransfer(Timeline timeline, long index) throws IOException {
+        try (JournalReader reader = timeline.entriesFrom(index + 1)) {
+            Entry entry = reader.next();
+            while (entry != null && entry.index() <= timeline.lastIndex() && !isWrite(entry)) {
+                if (entry.mutation() instanceof Transfer) {
+                    return true;
+                }
+                entry = reader.next();
+            }
+            return false;
+        }
+    }
+
+    /** Also a refused write shows that the node was recording. */
+    private static boolean isWrite(Entry entry) {
+        return entry.mutation() instanceof Mutation.Rename || entry.mutation().at() != null;
+    }
+
+    /** An observer makes one transfer for each known author, so all up to the next write count. */
+    private static Optional<UnrecordedPeriod> ofTransfersAfter(Timeline timeline, long index)
+            throws IOException {
+        try (Replayer replayer = timeline.at(index, ProgressListener.NONE)) {
+            List<PathChange> transfers = new ArrayList<>();
+            long fromMillis = 0;
+            long version = 0; // after the newest transfer
+            while (replayer.tree().appliedIndex() < timeline.lastIndex()) {
+                Entry entry = replayer.next(timeline.lastIndex());
+                Attributes root = replayer.tree().root();
+                boolean followsOmittedWrite = !transfers.isEmpty() && root.version() != version;
+                if (isWrite(entry) || followsOmittedWrite) {
+                    break;
+                }
+                PathChange transfer = replayer.change(entry);
+                if (transfer != null) {
+                    fromMillis = transfers.isEmpty() ? root.mtime() * 1_000 : fromMillis;
+                    version = replayer.tree().version();
+                    transfers.add(transfer);
+                }
+            }
+            return transfers.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(of(fromMillis, transfers, replayer.tree()));
+        }
+    }
+
+    private static UnrecordedPeriod of(long fromMillis, List<PathChange> transfers, Tree after) {
+        Set<String> unchanged =
+                after.entries().stream()
+                        .filter(node -> !node.isDirectory())
+                        .map(file -> after.pathOf(file.inode()))
+                        .collect(Collectors.toCollection(HashSet::new));
+        SortedSet<String> changed = new TreeSet<>();
+        for (PathChange transfer : transfers) {
+            TransferSummary summary = transfer.takeover();
+            unchanged.removeAll(summary.sizes().keySet());
+            // The transfer of a repair also has the files whose content is merely unproven.
+            if (!summary.isOfDamage()) {
+                changed.addAll(summary.configurationPaths());
+            }
+        }
+        long toMillis = transfers.get(transfers.size() - 1).timeMillis();
+        return new UnrecordedPeriod(
+                fromMillis, OptionalLong.of(toMillis), List.copyOf(changed), unchanged);
+    }
+
+    /** Such as {@code not recorded from TIME to TIME}. */
+    String words(ZoneId zone) {
+        return toMillis.isPresent()
+                ? "not recorded " + TimeText.span(fromMillis, toMillis.getAsLong(), zone)
+                : "not recorded since %s, as no daemon runs"
+                        .formatted(TimeText.withZone(fromMillis, zone));
+    }
+}
