@@ -182,7 +182,7 @@ final class TreeInference {
         if (node.isPresent() && mutation instanceof Mutation.Rename rename) {
             remove(path);
             String target = pathOf(rename.to());
-            if (!byPath.containsKey(target) && isKnownToReplace(entry, target)) {
+            if (!byPath.containsKey(target) && mayReplace(entry, target)) {
                 find(target);
             }
             replace(target, node.get());
@@ -192,11 +192,20 @@ final class TreeInference {
         return node;
     }
 
-    /** A rename does not say whether its target existed. Its request or the index may. */
-    private boolean isKnownToReplace(Entry rename, String target) {
+    /**
+     * Whether a target that no entry has named yet may have existed. A rename does not say that. A
+     * placeholder makes the history call the past unknown, while an omitted file would turn an edit
+     * into a creation. So only proof counts against it: the guest is elsewhere, the directory is
+     * new, or the index has recorded a creation.
+     */
+    private boolean mayReplace(Entry rename, String target) {
         GuestPath guest = GuestPath.parse(target);
-        if (guest != null && rename.by().apiRequest().startsWith("update VM " + guest.id() + ":")) {
-            return true;
+        boolean isInNewDirectory =
+                byPath.getOrDefault(parentOf(target), Optional.empty())
+                        .filter(directory -> directory.creatingStep > 0)
+                        .isPresent();
+        if (isInNewDirectory || (guest != null && seenGuests.contains(guest.id()))) {
+            return false;
         }
         long index = rename.index();
         return history.parts().stream()
@@ -207,7 +216,7 @@ final class TreeInference {
                                         && part.isIntact())
                 .flatMap(part -> part.changesOf(target).stream())
                 .map(IndexPart.LocatedChange::change)
-                .anyMatch(change -> change.index() == index && change.replaces());
+                .noneMatch(change -> change.index() == index && !change.replaces());
     }
 
     private void addStep(Usage node, Entry entry) {

@@ -37,6 +37,11 @@ final class FactRecorder {
             return new Cause(entry, change.filter(open -> !open.opaquePaths.contains(file.path())));
         }
 
+        /** The cause of values that no change is to list. */
+        Cause withoutChange() {
+            return new Cause(entry, Optional.empty());
+        }
+
         boolean isTransfer() {
             return change.filter(open -> open.isTransfer).isPresent();
         }

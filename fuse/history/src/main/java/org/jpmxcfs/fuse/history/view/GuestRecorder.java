@@ -108,7 +108,10 @@ final class GuestRecorder {
             lives.put(from.get().path(), living.get());
         }
         if (to.isPresent()) {
-            lives.put(to.get().path(), begin(key, to.get(), cause));
+            boolean hasUnknownStart =
+                    from.isEmpty() && cause.isTransfer() && to.get().before().state().exists();
+            Cause start = hasUnknownStart ? cause.withoutChange() : cause;
+            lives.put(to.get().path(), begin(key, to.get(), start));
         }
         return lives;
     }
@@ -306,7 +309,14 @@ final class GuestRecorder {
     }
 
     private void end(Life life, ObjectKey key, FileStep file, Cause cause) throws IOException {
-        record(life, facts.objects(file.path(), file.before()), Map.of(), cause);
+        Map<ObjectKey, ConfigObject> before = facts.objects(file.path(), file.before());
+        if (file.before().objects().isEmpty()) {
+            // These are only the last known settings, so the change does not list them.
+            Map<ObjectKey, ConfigObject> bare = Map.of(key, new ConfigObject(key, Map.of()));
+            record(life, before, bare, cause.withoutChange());
+            before = bare;
+        }
+        record(life, before, Map.of(), cause);
         record(life, location(key, file), Map.of(), cause);
         boolean isMovedAway = file.after().state() == PathState.MOVED_AWAY;
         database.run(

@@ -9,11 +9,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.UndoNote;
@@ -338,6 +341,12 @@ final class StepReader {
         Attributes rootBefore = tree.root();
         boolean isStart = tree.nodeCount() <= 1;
         byte[] authority = authority();
+        Set<Long> guestsBefore =
+                before.keySet().stream()
+                        .map(GuestPath::parse)
+                        .filter(Objects::nonNull)
+                        .map(GuestPath::id)
+                        .collect(Collectors.toSet());
         PathChange change = replayer.change(entry);
         if (change == null) {
             return Optional.empty();
@@ -349,6 +358,12 @@ final class StepReader {
                 RawFile now = find(path);
                 if (old.state() != PathState.DIRECTORY || now.state() != PathState.DIRECTORY) {
                     after.put(path, now);
+                }
+                // A repair does not prove that a placeholder stands for a file, so none is created.
+                GuestPath guest = GuestPath.parse(path);
+                boolean isMoved = guest != null && guestsBefore.contains(guest.id());
+                if (change.takeover().isOfDamage() && !isMoved && isPlaceholder(path)) {
+                    before.putIfAbsent(path, now);
                 }
             }
         }
@@ -374,6 +389,11 @@ final class StepReader {
                         Optional.of(transfer),
                         SaveTrace.NONE,
                         step -> Optional.empty()));
+    }
+
+    private boolean isPlaceholder(String path) throws IOException {
+        Attributes file = tree.find(path);
+        return file != null && !file.isDirectory() && RemovedContent.isIn(content(file).toBytes());
     }
 
     /** The certificate of the cluster's authority, which a node replaces when it joins one. */
