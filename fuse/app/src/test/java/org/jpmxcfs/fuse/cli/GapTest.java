@@ -1,0 +1,171 @@
+package org.jpmxcfs.fuse.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.jpmxcfs.fuse.cli.InterruptedNode.Outage;
+import org.jpmxcfs.fuse.data.DiskLimits;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What commands say about a moment in or after a gap; see also {@link GapPropertyTest}. */
+class GapTest {
+    private static final String GUEST = InterruptedNode.pathOf(100);
+    private static final String GAP = "in a gap of the history (not recorded ";
+
+    @TempDir private Path directory;
+    @AutoClose private InterruptedNode node;
+    private int memoryBefore;
+
+    @BeforeEach
+    void createTwoGuests() throws IOException {
+        node = new InterruptedNode(directory);
+        node.save(101);
+        memoryBefore = node.save(100);
+    }
+
+    @Test
+    void shouldWarnOnlyOfWhatMayHaveChangedWithinAGap() throws IOException {
+        String at = "--at=" + missChanges(Outage.STOPPED_OBSERVER);
+
+        CommandRun changed = run("show", GUEST, at, "--json");
+
+        assertEquals("memory: %d\n".formatted(memoryBefore), json(changed).get("text").asText());
+        assertWarns(GAP + "from ", changed);
+        assertWarns("; changed within the gap: " + GUEST, changed);
+        assertEquals("", run("show", InterruptedNode.pathOf(101), at).err());
+        assertEquals("", run("show", GUEST, "--at=" + node.now()).err());
+        CommandRun.assertRefused(GAP, run("show", InterruptedNode.pathOf(102), at));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED_OBSERVER", "PMXCFS", "COROSYNC_MERGE"})
+    @Tag("slow")
+    void shouldWarnInEachCommandThatTakesATime(Outage cause) throws IOException {
+        Instant time = missChanges(cause);
+
+        assertWarns(GAP, run("show", "100", "--at=" + time, "--json"));
+        assertWarns(GAP, run("blame", "100", "--at=" + time, "--json"));
+        assertWarns(GAP, run("diff", "100", "--from=" + time, "--json"));
+        assertWarns(GAP, run("diff", "100", "--from=" + time, "--to=" + time, "--json"));
+        assertWarns(GAP, run("query", "SELECT count(*) FROM guests", "--at=" + time, "--json"));
+        assertWarns(GAP, run("restore", "100", "--at=" + time, into("guest"), "--json"));
+        assertWarns(GAP, run("replay", "--to=" + time, into("tree.db"), "--json"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldWarnWhilePmxcfsStillServes() throws IOException {
+        node.begin(Outage.PMXCFS);
+        node.save(100);
+        assertEquals("", run("show", GUEST, "--at=now").err(), "nothing shows a change yet");
+
+        node.leaveDatabaseOfPmxcfs();
+
+        assertWarns(GAP + "since ", run("show", GUEST, "--at=now", "--json"));
+    }
+
+    @Test
+    void shouldWarnWhileAnObserverIsStopped() throws IOException {
+        node.stop();
+        DiskLimits.setObserver(node.data(), true);
+
+        assertWarns(GAP + "since ", run("show", GUEST, "--at=now", "--json"));
+        assertEquals("", run("show", GUEST, "--at=" + node.lastIndex()).err());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldBeginAnArchivedGapWithTheLastWriteOfHa() throws IOException {
+        Instant recorded = node.now();
+        node.write("ha/manager_status");
+        Instant missed = missChanges(Outage.STOPPED_OBSERVER);
+        node.archive();
+
+        assertEquals("", run("show", GUEST, "--at=" + recorded).err());
+        assertWarns(GAP, run("show", GUEST, "--at=" + missed, "--json"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNotTakeAnEditForTheLostCreation() throws IOException {
+        int created = saveInOwnSegment(102);
+        long between = node.lastIndex();
+        node.save(102);
+        long edit = node.lastIndex();
+
+        assertTrue(node.lose(created));
+
+        String listing = run("history", "102").out();
+        assertTrue(listing.matches("(?s).*\n *%d .* changed\n.*".formatted(edit)), listing);
+        assertFalse(listing.contains("created"), listing);
+        CommandRun.assertRefused("removed from the history", run("show", "102", "--at=" + between));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNotPresentTheValuesBeforeALostEditAsFacts() throws IOException {
+        int edited = saveInOwnSegment(100);
+        long between = node.lastIndex();
+        node.destroy(100);
+
+        assertTrue(node.lose(edited));
+
+        String listing = run("history", "100", "--setting=memory").out();
+        assertTrue(listing.contains("memory set to " + memoryBefore), listing);
+        assertFalse(listing.contains("was " + memoryBefore), listing);
+        assertWarns("last known settings", run("blame", "100", "--at=" + between, "--json"));
+        assertEquals("", run("blame", "101", "--at=" + between).err());
+    }
+
+    /** Returns a time at which the guest had a memory that the node has never seen. */
+    private Instant missChanges(Outage cause) throws IOException {
+        node.begin(cause);
+        node.save(100);
+        Instant time = node.now();
+        node.log();
+        node.save(100);
+        node.catchUp();
+        return time;
+    }
+
+    /** Later saves of another guest give a repair the room for its transfer. */
+    private int saveInOwnSegment(int id) throws IOException {
+        node.endSegment();
+        int memory = node.save(id);
+        node.endSegment();
+        for (int i = 0; i < 5; i++) {
+            node.save(101);
+        }
+        return memory;
+    }
+
+    private String into(String name) {
+        return "--into=" + directory.resolve(name);
+    }
+
+    private CommandRun run(String... words) {
+        return CommandRun.on(node.data(), words);
+    }
+
+    private static void assertWarns(String warning, CommandRun run) throws IOException {
+        assertEquals(0, run.status(), run::toString);
+        assertTrue(run.err().contains(warning), run::toString);
+        assertTrue(json(run).at("/warnings/0").asText().contains(warning), run::toString);
+    }
+
+    private static JsonNode json(CommandRun run) throws IOException {
+        return JsonMapper.builder().build().readTree(run.out());
+    }
+}
