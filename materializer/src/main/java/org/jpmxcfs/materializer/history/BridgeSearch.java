@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
@@ -113,10 +115,14 @@ record BridgeSearch(
     }
 
     private boolean leadsToAnchor(Tree trial, TreeInference inference) throws IOException {
+        long version = trial.version();
         JournalReader reader = entries.reader(trial.appliedIndex() + 1);
         try (Replayer replayer = new Replayer(trial, reader, changes -> {})) {
             while (trial.appliedIndex() < lastReadable) {
                 Entry entry = replayer.next(lastReadable);
+                if (namesMissingRow(entry, trial, version)) {
+                    return false;
+                }
                 boolean hasDigest = entry.mutation() instanceof Transfer.Committed;
                 Outcome outcome =
                         replayer.apply(hasDigest ? RemovedContent.removeFrom(entry) : entry);
@@ -132,6 +138,20 @@ record BridgeSearch(
                         && anchor.entries().stream()
                                 .filter(row -> row.version() <= trial.version())
                                 .allMatch(row -> row.equals(trial.get(row.inode())));
+    }
+
+    /**
+     * Whether a transfer removes or rewrites a row from the gap that a tree lacks. The transfer
+     * would succeed, but the history before it would deny that the file was there.
+     *
+     * @param version of the tree at the end of the gap, which no older inode exceeds
+     */
+    private static boolean namesMissingRow(Entry entry, Tree tree, long version) {
+        LongPredicate isMissing = inode -> inode <= version && tree.get(inode) == null;
+        if (entry.mutation() instanceof Transfer.Dropped dropped) {
+            return LongStream.of(dropped.inodes()).anyMatch(isMissing);
+        }
+        return entry.mutation() instanceof Transfer.Row row && isMissing.test(row.inode());
     }
 
     static boolean haveSameRows(Tree one, Tree other) {

@@ -22,6 +22,7 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
@@ -234,7 +235,8 @@ class BridgePlannerTest {
 
     @Test
     void shouldTakeOnlyTheRoomThatTheTransferNeeds() throws IOException {
-        story.directories("d").replace("a", "lost").replace("d/b", "readable");
+        story.directories("d").replace("a", "lost").create("d/b", "readable");
+        story.replace("d/b", "later");
 
         List<Bridge> bridges = plan(written(), List.of(new EntryRange(1, 4))).orElseThrow();
 
@@ -298,18 +300,47 @@ class BridgePlannerTest {
     }
 
     @Test
-    void shouldLearnFromTheIndexThatALaterRenameReplacedAFile() throws IOException {
-        EntryRange range = lose(() -> story.create("a", "lost"));
-        story.replace("a", "readable");
+    void shouldKeepAPlaceForTheTargetOfARenameUnlessItsCreationIsProven() throws IOException {
+        story.directories("nodes", "nodes/n1", "nodes/n1/lxc", "nodes/n2", "nodes/n2/lxc");
+        story.create("nodes/n1/lxc/100.conf", "cores: 1").create("often", "first");
+        EntryRange range = lose(() -> story.create("edited", "lost"));
+        story.replace("edited", "readable").replace("created", "readable");
+        story.directories("new").replace("new/inside", "readable");
+        story.add(
+                new Mutation.Rename(
+                        Location.of("nodes/n1/lxc/100.conf"),
+                        Location.of("nodes/n2/lxc/100.conf")));
         for (int i = 0; i < 100; i++) {
-            story.replace("b", "new");
+            story.replace("often", "again");
         }
+
+        assertEquals(List.of("100.conf", "created", "edited", "often"), filesAfter(range));
         index(written());
+        assertEquals(List.of("100.conf", "edited", "often"), filesAfter(range));
+    }
+
+    private List<String> filesAfter(EntryRange range) throws IOException {
+        List<Bridge> bridges = plan(written(), List.of(range)).orElseThrow();
+        assertEquals(List.of(range), ranges(bridges));
+        return treeAt(bridged(written(), bridges), range.last()).entries().stream()
+                .filter(row -> !row.isDirectory())
+                .map(Attributes::name)
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void shouldReachUpToATransferThatRemovesAFileOfUnknownName() throws IOException {
+        EntryRange range = lose(() -> story.create("a", "lost"));
+        Tree tree = treeAt(written(), range.last());
+        story.add(new Transfer.Begun(Transfer.Source.DATABASE, 0, tree.version(), ""));
+        story.add(new Transfer.Dropped(new long[] {tree.find("a").inode()}));
+        long commit = story.add(new Transfer.Committed(RemovedContent.ofSize(32)));
+        story.create("b", "readable");
 
         List<Bridge> bridges = plan(written(), List.of(range)).orElseThrow();
 
-        Tree after = treeAt(bridged(written(), bridges), range.last());
-        assertEquals(List.of("a"), after.entries().stream().map(Attributes::name).toList());
+        assertEquals(List.of(new EntryRange(range.first(), commit)), ranges(bridges));
     }
 
     @Test

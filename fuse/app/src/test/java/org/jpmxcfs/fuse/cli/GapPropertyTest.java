@@ -44,6 +44,9 @@ class GapPropertyTest {
     private static final Pattern ROW =
             Pattern.compile("(?m)^ *(\\d+)  [a-z]{8}  .*?  vm (\\d+) +(.*)$");
 
+    /** Damage costs the creation of a guest, and the transfer after an outage removes it. */
+    private static final long SEED_WITH_GUEST_ONLY_BETWEEN_GAPS = 130;
+
     @TempDir private Path directory;
     private final List<Instant> times = new ArrayList<>();
     private final List<Long> entries = new ArrayList<>();
@@ -60,7 +63,9 @@ class GapPropertyTest {
 
     static LongStream seeds() {
         long first = Long.getLong("gap.first", TestSeed.get() % 1_000_000);
-        return LongStream.range(first, first + Integer.getInteger("gap.seeds", 12));
+        return LongStream.concat(
+                LongStream.of(SEED_WITH_GUEST_ONLY_BETWEEN_GAPS),
+                LongStream.range(first, first + Integer.getInteger("gap.seeds", 8)));
     }
 
     @ParameterizedTest(name = "seed {0}")
