@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -113,6 +114,7 @@ class EditedDatabaseIT {
         sqlite3("UPDATE tree SET data = 'dir: edited' WHERE name = 'storage.cfg'");
         sqlite3("INSERT INTO tree VALUES (900, 0, 900, 0, 1000, 8, 'new.cfg', 'hi')");
         sqlite3("DELETE FROM tree WHERE name IN ('corosync.conf.new', 'qemu-server')");
+        Instant edited = Instant.now();
         CommandRun started = daemon.tryStart();
 
         // then
@@ -129,6 +131,7 @@ class EditedDatabaseIT {
         assertTrue(
                 history.contains("(changed while jpmxcfs was stopped): 2 paths written, 3 removed"),
                 history);
+        assertWarnsOfGapAt(edited);
 
         // when: the command that it named
         String at = message.replaceAll("(?s).*restore / (--at=\\d+ --exact)'.*", "$1");
@@ -141,6 +144,22 @@ class EditedDatabaseIT {
         assertEquals("cores: 2\n", get("nodes/node1/qemu-server/100.conf"));
         assertFalse(Files.exists(daemon.mount("new.cfg")));
         startCalmlyAgain();
+    }
+
+    private void assertWarnsOfGapAt(Instant time) throws Exception {
+        String past = Files.createDirectory(daemon.beside("then")).toString();
+        String file = daemon.mount("storage.cfg").toString();
+
+        String restored =
+                daemon.run("restore", file, "--at=" + time, "--dry-run").requireSuccess().err();
+        String mounted =
+                daemon.runOnData("mount", past, "--at=" + time, "--node=node1")
+                        .requireSuccess()
+                        .err();
+        daemon.run("umount", past).requireSuccess();
+
+        assertTrue(restored.contains("changed within the gap: storage.cfg"), restored);
+        assertTrue(mounted.contains("is in a gap of the history (not recorded from "), mounted);
     }
 
     private void noticeAnotherFileInItsPlaceWhileItRuns(Path older) throws Exception {

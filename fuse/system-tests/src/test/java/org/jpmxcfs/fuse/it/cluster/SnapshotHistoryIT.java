@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.Random;
+import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +30,7 @@ class SnapshotHistoryIT {
             away.stop();
 
             patiently(() -> Files.writeString(present.path("datacenter.cfg"), "keyboard: fr\n"));
+            Instant missed = Instant.now();
             Random random = new Random(1);
             byte[] status = new byte[STATUS_BYTES];
             Until.holds(
@@ -45,6 +48,8 @@ class SnapshotHistoryIT {
             assertTrue(away.status().journal().firstIndex() > last + 1);
             Until.holds("the history has a gap", () -> history(away).contains("not recorded from"));
             assertEquals("keyboard: de\n", run(away, "show", "datacenter.cfg", "--at=" + last));
+            CommandRun inGap = away.daemon().runOnData("show", "datacenter.cfg", "--at=" + missed);
+            assertTrue(inGap.err().contains("gap"), inGap::toString);
             assertTrue(history(away).contains("vzdump.conf"), history(away));
             assertTrue(history(present).contains("keyboard de -> fr"), history(present));
             assertFalse(history(present).contains("not recorded"), history(present));
