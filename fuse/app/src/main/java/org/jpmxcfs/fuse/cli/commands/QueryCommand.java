@@ -74,7 +74,6 @@ public final class QueryCommand extends PrintingCommand {
         }
 
         Form form = isCsv ? Form.CSV : json.isWanted() ? Form.JSON : Form.TABLE;
-
         try (ProgressLine progress = reading()) {
             NodeHistory.of(dataDir.withJournal())
                     .visit(progress, history -> answer(history, form, progress));

@@ -170,7 +170,6 @@ public final class RestoreCommand extends PrintingCommand {
     }
 
     private void copy(TreePath given) throws IOException {
-
         DataDirectory data = dataDir.withJournalOf(given);
         warnOfDamage(data);
         CopyTarget.Written copy =
