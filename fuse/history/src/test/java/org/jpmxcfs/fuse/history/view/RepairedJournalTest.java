@@ -97,12 +97,13 @@ class RepairedJournalTest {
                         "tree: the journal was damaged; files whose content was lost count as changed",
                         "vm 100 web: changed",
                         "vm 101 mail: cores 1 -> 8",
-                        "vm 102: created on node1",
+                        "vm 102: changed",
+                        "vm 103: changed", // nothing proves that its later save is its first
                         "file pve-root-ca.pem: certificate changed",
                         "vm 100 web: changed",
                         "vm 100 web: sockets 1 -> 2",
                         "vm 102 build: changed",
-                        "vm 103 new: created on node1",
+                        "vm 103 new: changed",
                         "file pve-root-ca.pem: certificate changed"),
                 story.wordsAfter(lost.first()));
         try (HistoryView view = story.view()) {
