@@ -44,8 +44,14 @@ class GapPropertyTest {
     private static final Pattern ROW =
             Pattern.compile("(?m)^ *(\\d+)  [a-z]{8}  .*?  vm (\\d+) +(.*)$");
 
+    /** Damage costs the creation of a guest, which is saved again later. */
+    private static final long SEED_WITH_LOST_CREATION = 22;
+
     /** Damage costs the creation of a guest, and the transfer after an outage removes it. */
     private static final long SEED_WITH_GUEST_ONLY_BETWEEN_GAPS = 130;
+
+    /** Damage costs the end of a save, and the transfer after an outage removes the guest. */
+    private static final long SEED_WITH_LOST_RENAME = 176;
 
     @TempDir private Path directory;
     private final List<Instant> times = new ArrayList<>();
@@ -64,7 +70,10 @@ class GapPropertyTest {
     static LongStream seeds() {
         long first = Long.getLong("gap.first", TestSeed.get() % 1_000_000);
         return LongStream.concat(
-                LongStream.of(SEED_WITH_GUEST_ONLY_BETWEEN_GAPS),
+                LongStream.of(
+                        SEED_WITH_LOST_CREATION,
+                        SEED_WITH_GUEST_ONLY_BETWEEN_GAPS,
+                        SEED_WITH_LOST_RENAME),
                 LongStream.range(first, first + Integer.getInteger("gap.seeds", 8)));
     }
 
