@@ -296,6 +296,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         if (frame instanceof Frame.Refused refused
                 && refused.kind() != Frame.Refused.Kind.OTHER
                 && path != null
+                && isOfMember()
                 && stage != Stage.ENDED) {
             receiveExclusion(refused);
         } else if (stage == Stage.OPEN) {
@@ -327,6 +328,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         hold(links.getOrAdd(hello, host()), hello.incarnation());
     }
 
+    /** Whether the certificate is that of the path's member. Any node can answer at its address. */
+    private boolean isOfMember() {
+        return certifiedNames.contains(path.peer.member().name());
+    }
+
     private void receiveExclusion(Frame.Refused refused) {
         String why = RareWarnings.oneLine(Names.toText(refused.text()));
         isRefused = true;
@@ -347,7 +353,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         } else if (!welcome.clusterId().equals(links.identity.clusterId())) {
             end("the other node belongs to another cluster, " + welcome.clusterId());
         } else if (welcome.nodeId() != path.peer.member().id()
-                || !certifiedNames.contains(path.peer.member().name())
+                || !isOfMember()
                 || !certifiedNames.contains(welcome.name())) {
             end(
                     "a different node answers at this address: %s with id %d; is the address in corosync.conf right?"

@@ -22,6 +22,7 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 
 /** TLS that trusts everybody and shows any certificate: what somebody hostile would use. */
 final class RawTls {
+    static final String OLDER_TLS = "TLSv1.2";
     private static final String PROTOCOL = "jpmxcfs/4";
 
     private static final int RECEIVE_BYTES_MAX = 16 << 10; // who does not read is noticed soon
@@ -45,6 +46,17 @@ final class RawTls {
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {protocol});
         socket.setSSLParameters(parameters);
+        return new RawLink(socket);
+    }
+
+    /** Dials without a certificate, and offers only {@link #OLDER_TLS}. */
+    static RawLink dialWithOlderTls(int port) throws IOException {
+        SSLSocket socket =
+                (SSLSocket)
+                        context(null)
+                                .getSocketFactory()
+                                .createSocket(plain(port), null, port, true);
+        socket.setEnabledProtocols(new String[] {OLDER_TLS});
         return new RawLink(socket);
     }
 
