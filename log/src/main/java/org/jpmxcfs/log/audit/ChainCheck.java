@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongConsumer;
@@ -31,10 +33,11 @@ public final class ChainCheck implements AutoCloseable {
     private final Optional<Chain> chain;
     private UUID journal;
     private EntrySource entries;
-    private final TreeMap<Long, String> known = new TreeMap<>(); // hashes by index
+    private final TreeMap<Long, Set<String>> known = new TreeMap<>(); // hashes by index
     private final EntryHash hashes;
     private JournalReader reader; // null before the first entry
     private long nextIndex; // of the reader
+    private long firstIndex; // of the first entry that is compared
     private long lastIndex; // of the last entry that fits
     private long removedCount;
     private final List<Long> removedTextIndexes = new ArrayList<>();
@@ -45,6 +48,7 @@ public final class ChainCheck implements AutoCloseable {
     /**
      * The result of a check.
      *
+     * @param firstIndex of the first entry that was compared; the journal may have earlier ones
      * @param lastIndex of the last entry that fits; lower than {@code firstIndex} if none does
      * @param beginning of the chain; empty if it is unknown
      * @param newerCount entries that the chain does not cover yet
@@ -121,10 +125,14 @@ public final class ChainCheck implements AutoCloseable {
             throws IOException {
         journal = journalId;
         entries = present;
-        heads.stream()
-                .filter(head -> head.journal().equals(journalId))
-                .forEach(head -> known.put(head.index(), head.hash()));
+        for (ChainHead head : heads) {
+            if (head.journal().equals(journalId)) {
+                // All are kept: a hash from a forged node must not replace that of an honest one.
+                known.computeIfAbsent(head.index(), index -> new HashSet<>()).add(head.hash());
+            }
+        }
         long first = entries.firstIndex();
+        firstIndex = first;
         lastIndex = first - 1;
         try {
             check(chain.orElseThrow(this::missing), droppedIndex, progress);
@@ -133,7 +141,7 @@ public final class ChainCheck implements AutoCloseable {
         }
         long covered = chain.map(Chain::lastIndex).orElse(first - 1);
         return new Result(
-                first,
+                firstIndex,
                 lastIndex,
                 file.beginning(),
                 chain.map(Chain::head),
@@ -181,17 +189,35 @@ public final class ChainCheck implements AutoCloseable {
                         "entries %d to %d were missing when the node was started"
                                 .formatted(block.lastIndex() + 1, block.firstIndex() - 1);
             }
+            if (fault == null) {
+                requireNext(block);
+            }
             if (!block.isLoss() && block.firstIndex() >= first && !isCutOff(blocks, i)) {
                 check(block, covering.hashBefore(i), covering.lastIndex());
                 lastIndex = fault == null ? block.lastIndex() : lastIndex;
                 progress.accept(block.lastIndex() - first + 1);
             }
         }
-        Map.Entry<Long, String> newest = known.lastEntry();
+        Map.Entry<Long, Set<String>> newest = known.lastEntry();
         if (newest != null && newest.getKey() > Math.max(covering.lastIndex(), replacedIndex)) {
             throw new Misfit(
                     "entry %d is known elsewhere, but the hash chain ends at entry %d",
                     newest.getKey(), covering.lastIndex());
+        }
+    }
+
+    /**
+     * The result covers consecutive entries, from the first block that is compared. The hash before
+     * a block is taken on trust, so entries that the chain leaves out could be any.
+     */
+    private void requireNext(ChainBlock block) throws Misfit {
+        if (lastIndex >= firstIndex) {
+            if (block.firstIndex() != lastIndex + 1) {
+                throw new Misfit("the hash chain does not continue after entry %d", lastIndex);
+            }
+        } else if (block.firstIndex() > firstIndex) {
+            firstIndex = block.firstIndex();
+            lastIndex = firstIndex - 1;
         }
     }
 
@@ -228,12 +254,13 @@ public final class ChainCheck implements AutoCloseable {
                     link == null
                             ? hashes.next(hash, entry, digest)
                             : follow(link, hash, block, entry);
-            String kept = known.get(index);
+            Set<String> kept = known.get(index);
             if (kept != null && differing == null) {
-                if (ChainHead.of(journal, index, hash).hash().equals(kept)) {
-                    knownIndex = index;
-                } else if (index > replacedIndex) {
+                String computed = ChainHead.of(journal, index, hash).hash();
+                if (index > replacedIndex && !kept.equals(Set.of(computed))) {
                     differing = differing(index);
+                } else if (kept.contains(computed)) {
+                    knownIndex = index;
                 }
             }
         }
