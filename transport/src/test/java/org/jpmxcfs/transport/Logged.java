@@ -13,8 +13,11 @@ public final class Logged implements AutoCloseable {
     private final Logger logger;
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
+    private final Level formerLevel;
+
     private Logged(Logger logger) {
         this.logger = logger;
+        formerLevel = logger.getLevel();
         events.list = new CopyOnWriteArrayList<>();
         events.start();
         logger.addAppender(events);
@@ -22,6 +25,13 @@ public final class Logged implements AutoCloseable {
 
     public static Logged by(Class<?> source) {
         return new Logged((Logger) LoggerFactory.getLogger(source));
+    }
+
+    /** The same with the level INFO, which tests otherwise suppress. */
+    public static Logged withInfoBy(Class<?> source) {
+        Logged logged = by(source);
+        logged.logger.setLevel(Level.INFO);
+        return logged;
     }
 
     /** The messages of all levels, oldest first. */
@@ -39,5 +49,6 @@ public final class Logged implements AutoCloseable {
     @Override
     public void close() {
         logger.detachAppender(events);
+        logger.setLevel(formerLevel);
     }
 }

@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.cluster.firewall.PortRules;
 import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
+import org.jpmxcfs.fuse.cluster.membership.Invitations;
 import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
@@ -88,6 +89,9 @@ public final class NewCluster {
         CorosyncConf conf =
                 alone(present.orElse(new byte[0]), clusterName, self)
                         .withFurtherAddresses(self.name(), furtherAddresses);
+        for (String invitation : tree.pathsFrom(Invitations.DIRECTORY)) {
+            tree.delete(invitation);
+        }
         authority.create(clusterName);
         LinkIdentity link = authority.identify(UUID.randomUUID().toString(), self);
         // Last, since it is what makes the tree that of a cluster.

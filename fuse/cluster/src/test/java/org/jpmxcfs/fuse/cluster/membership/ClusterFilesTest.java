@@ -120,6 +120,8 @@ class ClusterFilesTest {
             ClusterAuthority after11 = new ClusterAuthority(node.files(), in(11));
             ClusterAuthority after20 = new ClusterAuthority(node.files(), in(20));
             assertThrows(UserException.class, () -> files.renewIfDue(after11));
+            after11.create("home");
+            assertThrows(UserException.class, () -> files.renewIfDue(after11), "another CA");
             after11.store(authority);
 
             // when

@@ -2,18 +2,26 @@ package org.jpmxcfs.fuse.cluster.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
@@ -33,16 +42,23 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.Logged;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+import org.jpmxcfs.transport.pki.Authority;
 import org.jpmxcfs.transport.pki.Certificates;
 import org.jpmxcfs.transport.pki.Keys;
+import org.jpmxcfs.transport.pki.Pem;
+import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -219,6 +235,192 @@ class EnrolmentTest {
         assertRefused(
                 "this token expired at 2026-11-22T13:00:00Z; make a new token on a member with 'jpmxcfs cluster invite node2'",
                 () -> joining(desk(later), later).join(token, 0, Optional.empty(), 5410));
+    }
+
+    @Test
+    void shouldKeepOnlyAHashOfANewSecretForEachInvitation() throws Exception {
+        // given
+        Token earlier = invite("node2");
+
+        // when
+        Token token = invite("node2");
+
+        // then
+        String stored = Names.ofBytes(files.read(Invitations.DIRECTORY + "/node2").orElseThrow());
+        assertTrue(stored.contains(HexFormat.of().formatHex(Sha256.of(token.secret()))), stored);
+        assertFalse(stored.contains(HexFormat.of().formatHex(token.secret())), stored);
+        assertRefused("not belong to the node's newest invitation", () -> join(earlier));
+        for (String damaged : List.of("{}", "{\"secretSha256\":\"\"}")) {
+            files.replace(Invitations.DIRECTORY + "/node2", Names.toBytes(damaged));
+            assertRefused("no open invitation", () -> join(token));
+        }
+    }
+
+    @Test
+    void shouldRefuseAnInvitationThatEndsDuringTheJoin() throws Exception {
+        // given
+        Token token = invite("node2");
+        Supplier<Set<Integer>> ending =
+                () -> {
+                    node.sequencer()
+                            .submit(
+                                    new Mutation.Delete(
+                                            Location.of(Invitations.DIRECTORY + "/node2")));
+                    return usedIds;
+                };
+        MemberEnrolment desk =
+                new MemberEnrolment(
+                        files, ending, Optional::empty, founder.link(), CLOCK, Runnable::run);
+
+        // when / then
+        assertRefused(
+                "has just been used",
+                () -> joining(desk, CLOCK).join(token, 0, Optional.empty(), 5410));
+        assertEquals(1, membership().read().members().size());
+    }
+
+    @Test
+    void shouldEndTheInvitationOfANodeThatIsRemoved() throws Exception {
+        // given
+        join(invite("node2"));
+        Token token = invite("node2");
+
+        // when
+        membership().remove("node2");
+
+        // then
+        assertRefused("no open invitation", () -> join(token));
+    }
+
+    /** Only the joining node compares the CA with that of its token, and it need not. */
+    @Test
+    void shouldRecoverWithNoKeyAndNoInvitationOfTheLostCluster() throws Exception {
+        // given
+        Token token = invite("node2");
+        LinkIdentity lost = founder.link();
+        Member self = membership().read().members().get(0);
+
+        // when
+        founder =
+                NewCluster.inTree(
+                        files, new ClusterAuthority(files, CLOCK), "home", self, List.of(), true);
+
+        // then
+        LinkIdentity link = founder.link();
+        assertNotEquals(lost.clusterId(), link.clusterId());
+        assertFalse(Certificates.isIssuedBy(lost.certificate(), link.authority()));
+        assertNotEquals(lost.key(), link.key());
+        assertRefused("no open invitation", () -> join(token));
+    }
+
+    @Test
+    void shouldMakeANewKeyForEachJoinAndEachServer() throws Exception {
+        Token token = invite("node2");
+        ClusterAuthority authority = new ClusterAuthority(files, CLOCK);
+
+        assertNotEquals(
+                new ClusterJoin(token, 5410).keys().getPublic(),
+                new ClusterJoin(token, 5410).keys().getPublic());
+        assertFalse(
+                Arrays.equals(authority.certify("node1").key(), authority.certify("node1").key()));
+    }
+
+    /** A name becomes a path in the tree, and the other fields become text in corosync.conf. */
+    @Test
+    void shouldRefuseEachMalformedFieldOfAnInvitedNode() throws Exception {
+        // given
+        Token token = invite("node2");
+        ObjectNode good =
+                (ObjectNode)
+                        StatusJson.parse(
+                                new ClusterJoin(token, 5410)
+                                        .request(0, List.of(), List.of(), CLOCK.millis()));
+        String lines = "10.0.0.2\n}";
+        ObjectNode further = good.deepCopy();
+        further.putArray("furtherAddresses").add("10.1.0.2").add(lines);
+
+        // when / then
+        assertRefusal("the name of", good.deepCopy().put("node", "../ca.key"));
+        assertRefusal("the --address of", good.deepCopy().put("address", lines));
+        assertRefusal("the --address of", further);
+        assertRefusal("the --port of", good.deepCopy().put("port", 0));
+        assertRefusal("the --port of", good.deepCopy().put("port", 65_536));
+        assertRefusal("the --id of", good.deepCopy().put("nodeId", -1));
+        assertRefusal("the --id of", good.deepCopy().put("nodeId", Limits.U32_MAX + 1));
+        assertRefusal("cannot read the join request", good.deepCopy().put("version", 2));
+        for (String field : List.of("node", "secret", "publicKey")) {
+            assertRefusal("cannot read the join request", good.deepCopy().putNull(field));
+        }
+        joining(desk(CLOCK), CLOCK).join(token, Limits.U32_MAX, Optional.empty(), 65_535);
+    }
+
+    @Test
+    void shouldNotGiveTheIdOfAMemberThatHasChangedNothingYet() throws Exception {
+        join(invite("node2"));
+        Token token = invite("node3");
+
+        assertRefused(
+                "node id 2 has been given",
+                () -> joining(desk(CLOCK), CLOCK).join(token, 2, Optional.empty(), 6000));
+    }
+
+    @Test
+    void shouldLogOneRefusalASecond() throws Exception {
+        // given
+        MemberEnrolment desk = desk(InstantSource.fixed(NOW.plusSeconds(7)));
+        try (Logged log = Logged.withInfoBy(MemberEnrolment.class)) {
+            // when
+            for (int i = 0; i < 3; i++) {
+                assertNotNull(answerOf(desk, new byte[1]).get("refusal"));
+            }
+
+            // then
+            assertEquals(1, log.messages().size(), log.messages()::toString);
+        }
+    }
+
+    @Test
+    void shouldTakeOnlyACertificateOfItsAuthorityForItsKeyAndName() throws Exception {
+        // given
+        ClusterJoin join = new ClusterJoin(invite("node2"), 5410);
+        ObjectNode good =
+                answerOf(desk(CLOCK), join.request(0, List.of(), List.of(), CLOCK.millis()));
+        Authority own = new ClusterAuthority(files, CLOCK).load();
+        Authority other = Authority.create("home", new SecureRandom(), CLOCK);
+        PublicKey key = join.keys().getPublic();
+        List<ObjectNode> wrong = new ArrayList<>();
+        for (X509Certificate certificate :
+                List.of(
+                        other.issue("node2", key, 1, CLOCK),
+                        own.issue("node3", key, 1, CLOCK),
+                        own.issue("node2", other.certificate().getPublicKey(), 1, CLOCK))) {
+            wrong.add(good.deepCopy().put("certificate", Pem.of(certificate)));
+        }
+        wrong.add(good.deepCopy().putNull("clusterId"));
+        wrong.add(good.deepCopy().put("nodeId", 0));
+        wrong.add(good.deepCopy().put("nodeId", Limits.U32_MAX + 1));
+
+        // when / then
+        assertEquals(2, join.identity(StatusJson.bytes(good)).link().nodeId());
+        for (ObjectNode answer : wrong) {
+            assertRefused("cannot read the answer", () -> join.identity(StatusJson.bytes(answer)));
+        }
+        assertRefused(
+                "the join: one two",
+                () -> join.identity(StatusJson.bytes(good.put("refusal", "one\n\033two"))));
+    }
+
+    private void assertRefusal(String part, ObjectNode request) throws IOException {
+        ObjectNode answer = answerOf(desk(CLOCK), StatusJson.bytes(request));
+        assertTrue(answer.path("refusal").asText().contains(part), answer::toString);
+    }
+
+    private static ObjectNode answerOf(MemberEnrolment desk, byte[] request) throws IOException {
+        return (ObjectNode)
+                StatusJson.parse(
+                        desk.answer(request, InetAddress.getLoopbackAddress())
+                                .toCompletableFuture()
+                                .join());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.util.UserException;
@@ -50,6 +51,28 @@ class TokenTest {
         // when, then
         assertEquals(text, Token.parse(form.formatted(text)).toText());
         assertEquals(text, Token.parse(form.formatted(wrapped)).toText());
+    }
+
+    @Test
+    void shouldRefuseATokenWithAMalformedField() throws Exception {
+        // given
+        byte[] authority = TOKEN.authority();
+        byte[] secret = TOKEN.secret();
+
+        // when, then
+        assertEquals(
+                65_535,
+                Token.parse(new Token("a", "b", 65_535, authority, secret, null).toText()).port());
+        for (Token token :
+                List.of(
+                        new Token("../a", "b", 1, authority, secret, null),
+                        new Token("a", "b\n}", 1, authority, secret, null),
+                        new Token("a", "b", 0, authority, secret, null),
+                        new Token("a", "b", 65_536, authority, secret, null),
+                        new Token("a", "b", 1, new byte[31], secret, null),
+                        new Token("a", "b", 1, authority, new byte[23], null))) {
+            assertThrows(UserException.class, () -> Token.parse(token.toText()));
+        }
     }
 
     @Test
