@@ -10,8 +10,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLServerSocket;
 import org.jpmxcfs.transport.FreePort;
 import org.jpmxcfs.transport.pki.Certificates;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
@@ -107,6 +111,43 @@ class EnrolmentClientTest {
             assertFails("certificate of node1 was not issued by the CA of this cluster", other);
             assertEquals(0, asked[0]);
         }
+    }
+
+    @Test
+    void shouldOfferNoOlderTls() throws IOException {
+        try (SSLServerSocket server = RawTls.listen(cluster.identity(1))) {
+            server.setEnabledProtocols(new String[] {RawTls.OLDER_TLS});
+            assertFails(
+                    "does not speak TLSv1.3",
+                    server,
+                    RawLink.bytes(new Frame.Enrolled(new byte[1])));
+        }
+    }
+
+    @Test
+    void shouldRefuseAnOversizedAnswerBeforeItIsThere() throws IOException {
+        ByteBuffer length = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        try (SSLServerSocket server = RawTls.listen(cluster.identity(1))) {
+            assertFails(
+                    "an invalid length of 65601 bytes",
+                    server,
+                    length.putInt(FrameCodec.ENROLLED_BYTES_MAX + 1).array());
+        }
+    }
+
+    private void assertFails(String text, SSLServerSocket server, byte[] answer) {
+        server.setNeedClientAuth(false);
+        FutureTask<Void> answering =
+                new FutureTask<>(
+                        () -> {
+                            try (RawLink link = new RawLink(server.accept())) {
+                                link.read();
+                                link.writeBytes(answer);
+                            }
+                            return null;
+                        });
+        new Thread(answering).start();
+        assertFails(text, (InetSocketAddress) server.getLocalSocketAddress());
     }
 
     @Test

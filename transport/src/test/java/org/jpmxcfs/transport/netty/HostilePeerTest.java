@@ -3,6 +3,7 @@ package org.jpmxcfs.transport.netty;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -14,11 +15,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.FreePort;
@@ -178,6 +183,57 @@ class HostilePeerTest {
             link.hello(self);
 
             assertRefused("claim node id 1 or name node1", link);
+        }
+    }
+
+    @Test
+    void shouldRefuseItsOwnIdOrNameAlone() {
+        for (Frame.Hello hello : List.of(hello(1, "node7"), hello(7, "node1"))) {
+            String objection = objection(one, hello).orElseThrow();
+            assertTrue(objection.startsWith("both ends of the connection claim"), objection);
+        }
+    }
+
+    @Test
+    void shouldNotTakeTheOnlyMemberOfAClusterForStranded() throws IOException {
+        try (TestNode only = new TestNode(seven)) {
+            only.connect(only);
+            only.onLoop(() -> only.links.nanos += 2 * only.links.settings.strandedNanos());
+
+            assertTrue(objection(only, hello(3, "node3")).isPresent());
+        }
+    }
+
+    @Test
+    void shouldAcceptNoMoreUnknownNodesThanAClusterHasMembers() throws IOException {
+        try (TestNode joining = new TestNode(seven)) {
+            for (int id = 100; id < 100 + Limits.MEMBERS_MAX; id++) {
+                Frame.Hello hello = hello(id, "node" + id);
+                assertEquals(Optional.empty(), objection(joining, hello));
+                joining.onLoop(() -> joining.links.getOrAdd(hello, "127.0.0.1"));
+            }
+
+            assertTrue(objection(joining, hello(3, "node3")).isPresent());
+        }
+    }
+
+    private Frame.Hello hello(int id, String name) {
+        return new Frame.Hello(cluster.id, id, name, 1, 9, 0);
+    }
+
+    private static Optional<String> objection(TestNode node, Frame.Hello certified) {
+        return node.fromLoop(() -> node.links.objection(certified, List.of(certified.name())));
+    }
+
+    @Test
+    void shouldAcceptNoOlderTls() throws IOException {
+        try (RawLink link = RawTls.dialWithOlderTls(one.port())) {
+            assertThrows(
+                    IOException.class,
+                    () -> {
+                        link.write(new Frame.Enrol(new byte[1]));
+                        link.read();
+                    });
         }
     }
 
@@ -358,6 +414,50 @@ class HostilePeerTest {
             for (Socket socket : dialling) {
                 socket.close();
             }
+        }
+    }
+
+    @Test
+    void shouldCloseAStrangerAfterItsTime() throws IOException {
+        try (TestNode node = new TestNode(seven);
+                RawLink silent = new RawLink(RawTls.plain(node.port()))) {
+            Await.until("it waits", () -> node.fromLoop(node.links.unidentified::size) == 1);
+
+            node.onLoop(() -> node.links.nanos += node.links.settings.greetingNanos());
+
+            silent.awaitEnd();
+        }
+    }
+
+    @Test
+    void shouldEndAJoinRequestThatGetsNoAnswer() throws IOException {
+        AtomicBoolean isAsked = new AtomicBoolean();
+        EnrolmentService mute =
+                (request, from) -> {
+                    isAsked.set(true);
+                    return new CompletableFuture<>();
+                };
+        try (TestNode node = new TestNode(seven, 0, Times.patient(), mute);
+                RawLink stranger = RawTls.dial(node.port(), null)) {
+            stranger.write(new Frame.Enrol(new byte[1]));
+            Await.until("it asks", isAsked::get);
+
+            node.onLoop(() -> node.links.nanos += LinkSettings.ENROLMENT_NANOS);
+
+            assertRefused("the join request was not completed within 20.0 s", stranger);
+        }
+    }
+
+    @Test
+    void shouldNotBufferPiecesBeyondTheBoundOfAFrame() throws IOException {
+        ByteBuffer piece = ByteBuffer.wrap(frame(600, 600)).order(ByteOrder.LITTLE_ENDIAN);
+        piece.put(4, FrameCodec.PIECE).putInt(5, 1); // one more byte is to come
+        try (RawLink link = RawTls.dial(one.port(), seven)) {
+            link.writeBytes(piece.array());
+            link.writeBytes(piece.array());
+
+            link.awaitEnd();
+            log.await("frame of 1191 bytes; the limit is 1024");
         }
     }
 

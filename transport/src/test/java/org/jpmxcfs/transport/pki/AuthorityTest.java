@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.pki;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,10 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -154,6 +159,55 @@ class AuthorityTest {
         assertThrows(
                 PkiException.class,
                 () -> Authority.of(authority.key(), other.certificate(), random));
+    }
+
+    @Test
+    void shouldNotPassForAnAuthorityOfAnotherNameWithTheSameKey() throws Exception {
+        // given
+        PublicKey key = authority.certificate().getPublicKey();
+        Authority other =
+                Authority.of(authority.key(), authority.issue("other", key, 1, CLOCK), random);
+
+        // when
+        X509Certificate node = other.issue("node1", keys.getPublic(), 1, CLOCK);
+
+        // then
+        assertFalse(Certificates.isIssuedBy(node, authority.certificate()));
+    }
+
+    @Test
+    void shouldTakeOnlyKeysOfItsCurve() throws Exception {
+        // given
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp384r1"));
+        byte[] other = generator.generateKeyPair().getPublic().getEncoded();
+
+        // when / then
+        assertEquals(keys.getPublic(), Keys.decodePublic(keys.getPublic().getEncoded()));
+        assertThrows(PkiException.class, () -> Keys.decodePublic(other));
+    }
+
+    @Test
+    void shouldTellWhetherAKeyFileFitsACertificateFile() throws Exception {
+        // given
+        byte[] certificate = Pem.of(authority.certificate()).getBytes(UTF_8);
+        byte[] own = Pem.of(authority.key()).getBytes(UTF_8);
+        byte[] other = Pem.of(keys.getPrivate()).getBytes(UTF_8);
+        byte[] damaged = Pem.of(authority.key()).replace("-\nM", "-\nA").getBytes(UTF_8);
+
+        // when / then
+        assertFalse(KeyMatch.isMismatch(certificate, own));
+        assertTrue(KeyMatch.isMismatch(certificate, other));
+        assertTrue(KeyMatch.isMismatch(certificate, damaged));
+        assertTrue(KeyMatch.isMismatch(certificate, new byte[0]));
+        assertFalse(KeyMatch.isMismatch(new byte[0], other));
+    }
+
+    @Test
+    void shouldTakeNoKeyOfAnotherAlgorithmForThatOfACertificate() throws Exception {
+        PrivateKey other = KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPrivate();
+
+        assertFalse(Keys.belong(other, authority.certificate()));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.pki;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -18,6 +20,11 @@ import java.util.List;
 import java.util.Random;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
+import org.bouncycastle.asn1.pkcs.PBKDF2Params;
+import org.bouncycastle.cms.CMSAuthEnvelopedData;
+import org.bouncycastle.cms.CMSException;
+import org.bouncycastle.cms.PasswordRecipientId;
+import org.bouncycastle.cms.PasswordRecipientInformation;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +95,31 @@ class CmsTest {
                         CmsReader.withKey(other))) {
             assertTrue(reader.open(new ByteArrayInputStream(message)).isEmpty());
         }
+    }
+
+    @Test
+    void shouldStretchAPassphraseWithANewSalt() throws Exception {
+        // given
+        CmsWriter writer = new CmsWriter(new SecureRandom());
+        writer.addPassphrase(PASSPHRASE);
+
+        // when
+        PBKDF2Params first = derivation(message);
+        PBKDF2Params second = derivation(encrypt(writer));
+
+        // then
+        assertEquals(BigInteger.valueOf(600_000), first.getIterationCount());
+        assertEquals(16, first.getSalt().length);
+        assertFalse(Arrays.equals(first.getSalt(), second.getSalt()));
+    }
+
+    private static PBKDF2Params derivation(byte[] encrypted) throws CMSException {
+        PasswordRecipientInformation recipient =
+                (PasswordRecipientInformation)
+                        new CMSAuthEnvelopedData(encrypted)
+                                .getRecipientInfos()
+                                .get(new PasswordRecipientId());
+        return PBKDF2Params.getInstance(recipient.getKeyDerivationAlgorithm().getParameters());
     }
 
     @Test
