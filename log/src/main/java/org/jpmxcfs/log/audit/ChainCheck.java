@@ -190,7 +190,7 @@ public final class ChainCheck implements AutoCloseable {
                                 .formatted(block.lastIndex() + 1, block.firstIndex() - 1);
             }
             if (fault == null) {
-                requireNext(block);
+                requireNext(block, startIndex);
             }
             if (!block.isLoss() && block.firstIndex() >= first && !isCutOff(blocks, i)) {
                 check(block, covering.hashBefore(i), covering.lastIndex());
@@ -208,13 +208,16 @@ public final class ChainCheck implements AutoCloseable {
 
     /**
      * The result covers consecutive entries, from the first block that is compared. The hash before
-     * a block is taken on trust, so entries that the chain leaves out could be any.
+     * a block is taken on trust, so entries that the chain leaves out could be any. No block may
+     * reach back into a replaced state, whose entries need not fit the kept hashes.
      */
-    private void requireNext(ChainBlock block) throws Misfit {
+    private void requireNext(ChainBlock block, long startIndex) throws Misfit {
         if (lastIndex >= firstIndex) {
             if (block.firstIndex() != lastIndex + 1) {
                 throw new Misfit("the hash chain does not continue after entry %d", lastIndex);
             }
+        } else if (block.firstIndex() <= startIndex) {
+            throw new Misfit("the hash chain does not continue after entry %d", startIndex);
         } else if (block.firstIndex() > firstIndex) {
             firstIndex = block.firstIndex();
             lastIndex = firstIndex - 1;

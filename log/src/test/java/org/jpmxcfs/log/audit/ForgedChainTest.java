@@ -14,12 +14,15 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongConsumer;
-import org.jpmxcfs.log.InMemoryJournal;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.audit.ChainCheck.Result;
 import org.jpmxcfs.log.audit.ChainFile.Chain;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -48,6 +51,7 @@ class ForgedChainTest {
     @TempDir Path directory;
 
     private final List<Entry> entries = new ArrayList<>();
+    private final List<String> readers = new ArrayList<>();
     private ChainFile file;
 
     @BeforeAll
@@ -84,6 +88,7 @@ class ForgedChainTest {
         assertEquals(Optional.empty(), result.fault());
         assertEquals(List.of(1L, 9L, 9L), range(result));
         assertEquals(List.of(3L, 6L, 9L), progress);
+        assertEquals(List.of("opened", "closed"), readers);
     }
 
     @Test
@@ -112,6 +117,8 @@ class ForgedChainTest {
 
         // then
         assertEquals(List.of(4L, 9L, 9L), range(result));
+        forge(entry(5, ALICE, "lion!"));
+        assertEquals(List.of(4L, 3L, 0L), range(verify()));
     }
 
     @Test
@@ -123,6 +130,128 @@ class ForgedChainTest {
 
         // when, then
         assertFault("the hash chain does not continue after entry 3", original.head());
+    }
+
+    /** Kept hashes up to a replaced state may be of other entries, so they need not fit. */
+    @Test
+    void shouldFindEntriesThatPassForAReplacedState() throws IOException {
+        // given
+        List<ChainBlock> blocks = new ArrayList<>(original.blocks());
+        blocks.add(0, ChainBlock.ofReplacedState(1, COUNT, original.startHash()));
+        store(blocks);
+
+        // when, then
+        assertFault(
+                "the hash chain does not continue after entry 9",
+                new ChainHead(original.journal(), COUNT, "of the true history"));
+    }
+
+    @Test
+    void shouldAcceptAGapAmongTheEntriesThatRetentionHasDropped() throws IOException {
+        // given a chain that was behind when entries 1 to 6 were dropped
+        ChainBlock first = original.blocks().get(0);
+        ChainBlock behind = new ChainBlock(1, 3, first.secret(), original.hashBefore(2));
+        List<ChainBlock> blocks = List.of(behind, original.blocks().get(2));
+        store(blocks);
+        entries.subList(0, 6).clear();
+
+        // when
+        Result result = verify(original.head());
+
+        // then
+        assertEquals(Optional.empty(), result.fault());
+        assertEquals(List.of(7L, 9L, 9L), range(result));
+    }
+
+    @Test
+    void shouldAcceptOtherHashesOfTheEntriesThatAStateHasReplaced() throws IOException {
+        // given a node that had entries up to 6, and then got a tree as of entry 3
+        List<ChainBlock> blocks = new ArrayList<>(original.blocks());
+        blocks.set(0, new ChainBlock(1, 6, blocks.get(0).secret(), new byte[32]));
+        blocks.add(1, ChainBlock.ofReplacedState(1, 3, original.hashBefore(1)));
+        store(blocks);
+        entries.subList(0, 3).clear();
+
+        // when
+        Result result = verify(new ChainHead(original.journal(), 6, "replaced"), original.head());
+
+        // then
+        assertEquals(Optional.empty(), result.fault());
+        assertEquals(List.of(4L, 9L, 9L), range(result));
+        assertEquals(Optional.of(3L), result.replacedIndex());
+    }
+
+    @Test
+    void shouldNameALossAndConfirmTheWholeBlocksBeforeIt() throws IOException {
+        file.write(2, List.of(ChainBlock.ofLoss(7, 9, original.hashBefore(2))));
+        assertEquals(6, verify().lastIndex());
+
+        file.write(2, List.of(ChainBlock.ofLoss(5, 6, original.hashBefore(2))));
+        entries.subList(4, COUNT).clear();
+        assertFault("entries 5 to 6 were missing when the node was started");
+        assertEquals(3, verify().lastIndex());
+    }
+
+    @Test
+    void shouldFindAGapAfterABlockOfOneEntry() throws IOException {
+        // given
+        EntryHash hashes = new EntryHash(false);
+        byte[] secret = original.blocks().get(0).secret();
+        byte[] digest = hashes.contentDigest(hashes.salt(secret, 1), entries.get(0));
+        byte[] hash = hashes.next(original.startHash(), entries.get(0), digest);
+        file.write(0, List.of(new ChainBlock(1, 1, secret, hash)));
+
+        // when, then
+        assertFault("the hash chain does not continue after entry 1");
+    }
+
+    @Test
+    void shouldCountTheEntriesThatNoChainCovers() throws IOException {
+        store(List.of());
+        assertEquals(COUNT, verify().newerCount());
+
+        Files.delete(file.path);
+        assertEquals(COUNT, verify().newerCount());
+    }
+
+    @Test
+    void shouldLetAContentStayBesideARedactedTextOnlyIfTextsAreSalted() throws IOException {
+        Author masked = ALICE.workingFor(ALICE.apiUser(), "set <***>");
+        forge(entry(5, masked, "tiger"));
+        try (ChronicleJournal journal = open(written)) {
+            AuditChain.open(directory, journal).removeContents(journal, new TreeSet<>(List.of(5L)));
+            assertFault("entry 5 has a content that was to be removed");
+
+            Files.delete(file.path);
+            AuditChain salted = AuditChain.openWithSaltedTexts(directory, journal);
+            salted.advance(journal, COUNT, nanos -> true);
+            salted.removeContents(journal, new TreeSet<>(List.of(5L)));
+        }
+
+        assertEquals(Optional.empty(), verify().fault());
+        forge(entry(5, ALICE, "lion!"));
+        assertFault("entry 5 has a content that was to be removed");
+    }
+
+    @Test
+    void shouldCoverALogLineOnlyByItsDigestIfTextsAreSalted() {
+        EntryHash hashes = new EntryHash(true);
+        byte[] any = new byte[32];
+
+        assertArrayEquals(
+                hashes.next(any, line(ALICE, 6, "tiger"), any),
+                hashes.next(any, line(ALICE, 6, "<***>"), any));
+    }
+
+    @Test
+    void shouldCoverTheAuthorOfALargeEntry() {
+        EntryHash hashes = new EntryHash(false);
+        String large = "x".repeat(100_000);
+
+        assertFalse(
+                Arrays.equals(
+                        hashes.seal(new byte[32], entry(1, ALICE, large)),
+                        hashes.seal(new byte[32], entry(1, Author.UNKNOWN, large))));
     }
 
     @Test
@@ -144,6 +273,13 @@ class ForgedChainTest {
         entries.subList(7, COUNT).clear();
 
         assertFault("entries 8 to 9 are missing at the end");
+    }
+
+    @Test
+    void shouldNameAnEntryThatWasRemovedFromTheMiddle() throws IOException {
+        entries.remove(4);
+
+        assertFault("entry 5 is missing");
     }
 
     @Test
@@ -305,6 +441,10 @@ class ForgedChainTest {
                 1, 0, 0, 0, 0, by, new Mutation.LogMessage(priority, 1, "a", "b", "c", text));
     }
 
+    private void store(List<ChainBlock> blocks) throws IOException {
+        file.replace(new Chain(original.journal(), false, 0, original.startHash(), blocks));
+    }
+
     private void forge(Entry entry) {
         entries.set((int) entry.index() - 1, entry);
     }
@@ -324,12 +464,45 @@ class ForgedChainTest {
     }
 
     private Result verify(LongConsumer progress, ChainHead... known) throws IOException {
-        InMemoryJournal journal = new InMemoryJournal();
-        for (Entry entry : entries) {
-            journal.append(entry);
-        }
+        EntrySource journal = new Listed(entries, readers);
         try (ChainCheck check = new ChainCheck(directory)) {
-            return check.run(original.journal(), journal, 0, List.of(known), progress);
+            return check.run(
+                    original.journal(),
+                    journal,
+                    journal.firstIndex() - 1,
+                    List.of(known),
+                    progress);
+        }
+    }
+
+    /** Unlike a journal, it can lack an entry. */
+    private record Listed(List<Entry> entries, List<String> readers) implements EntrySource {
+        @Override
+        public long firstIndex() {
+            return entries.get(0).index();
+        }
+
+        @Override
+        public long lastIndex() {
+            return entries.get(entries.size() - 1).index();
+        }
+
+        @Override
+        public JournalReader reader(long fromIndex, RecordPosition near) {
+            Iterator<Entry> rest =
+                    entries.stream().filter(entry -> entry.index() >= fromIndex).iterator();
+            readers.add("opened");
+            return new JournalReader() {
+                @Override
+                public Entry next() {
+                    return rest.hasNext() ? rest.next() : null;
+                }
+
+                @Override
+                public void close() {
+                    readers.add("closed");
+                }
+            };
         }
     }
 }
