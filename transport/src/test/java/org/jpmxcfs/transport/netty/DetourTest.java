@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes whose cluster has agreed on addresses where nobody listens. */
 class DetourTest {
-    private static final int NOBODY = 9;
+    private static final int NOBODY = ClosedPort.NUMBER;
 
     private final TestCluster cluster = new TestCluster();
 

@@ -85,8 +85,9 @@ class DialledPeerTest {
     @Test
     void shouldLogARefusalInOneLine() throws IOException {
         try (LogLines log = new LogLines()) {
-            faultAfter(REMOVED, new Frame.Refused("first\nsecond"));
+            String fault = faultAfter(REMOVED, new Frame.Refused("first\nsecond"));
 
+            assertEquals(1, fault.lines().count(), fault);
             assertEquals(1, log.count("second"));
             assertEquals(0, log.count("\nsecond"));
         }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HostNameTest {
     private static final String NAME = "node2.example";
     private static final String SAVED = "127.0.0.2 node2.example\n";
-    private static final int UNREACHABLE_PORT = 9;
+    private static final int UNREACHABLE_PORT = ClosedPort.NUMBER;
 
     private final TestCluster cluster = new TestCluster();
     private final CompletableFuture<Void> end = new CompletableFuture<>();

@@ -218,7 +218,7 @@ class HostilePeerTest {
     }
 
     private Frame.Hello hello(int id, String name) {
-        return new Frame.Hello(cluster.id, id, name, 1, 9, 0);
+        return new Frame.Hello(cluster.id, id, name, 1, ClosedPort.NUMBER, 0);
     }
 
     private static Optional<String> objection(TestNode node, Frame.Hello certified) {
@@ -278,7 +278,8 @@ class HostilePeerTest {
     void shouldRefuseAnotherVersionByNumber() throws IOException {
         LinkIdentity member = cluster.identity(2);
         try (RawLink link = RawTls.dial(one.port(), member)) {
-            byte[] hello = RawLink.bytes(new Frame.Hello(cluster.id, 2, "node2", 1, 9, 0));
+            byte[] hello =
+                    RawLink.bytes(new Frame.Hello(cluster.id, 2, "node2", 1, ClosedPort.NUMBER, 0));
             ByteBuffer changed = ByteBuffer.wrap(hello).order(ByteOrder.LITTLE_ENDIAN);
             changed.putShort(17, (short) 77); // behind length, kind, checksum and magic number
             CRC32C crc = new CRC32C();
@@ -355,7 +356,7 @@ class HostilePeerTest {
     @Test
     void shouldCutAMemberThatSendsAnOversizedFrame() throws IOException {
         LinkIdentity three = cluster.identity(3);
-        one.connect(two.member(), new Member(3, "node3", "127.0.0.1", 9, true));
+        one.connect(two.member(), new Member(3, "node3", "127.0.0.1", ClosedPort.NUMBER, true));
         try (RawLink link = RawTls.dial(one.port(), three)) {
             link.hello(three);
             assertInstanceOf(Frame.Welcome.class, link.read());

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -267,7 +268,7 @@ class NettyLinksTest {
         LinkSettings quick = Times.stranded();
         try (TestNode away = new TestNode(cluster.identity(1), 0, quick, TestNode::echo);
                 TestNode successor = new TestNode(cluster.identity(9))) {
-            away.connect(new Member(2, "node2", "127.0.0.1", 9, true));
+            away.connect(new Member(2, "node2", "127.0.0.1", ClosedPort.NUMBER, true));
 
             successor.connect(away);
 
@@ -290,19 +291,22 @@ class NettyLinksTest {
                         return nodeId == 8;
                     }
                 };
-        try (LogLines log = new LogLines();
-                TestNode stranded = new TestNode(cluster.identity(1), 0, Times.stranded(), desk);
-                TestNode removed = new TestNode(cluster.identity(8));
-                TestNode successor = new TestNode(cluster.identity(9))) {
-            stranded.connect(new Member(2, "node2", "127.0.0.1", 9, true));
+        try (TestNode stranded = new TestNode(cluster.identity(1), 0, Times.patient(), desk)) {
+            stranded.connect(new Member(2, "node2", "127.0.0.1", ClosedPort.NUMBER, true));
+            assertTrue(objection(stranded, 9).isPresent());
 
-            removed.connect(stranded);
-            successor.connect(stranded);
+            stranded.onLoop(
+                    () -> stranded.links.nanos += 2 * stranded.links.settings.strandedNanos());
 
-            successor.awaitUp(1);
-            log.await("node8 with id 8 is not a member in corosync.conf; a removed node");
-            assertFalse(stranded.changes.contains("8 up"));
+            assertEquals(Optional.empty(), objection(stranded, 9));
+            String refusal = objection(stranded, 8).orElseThrow();
+            assertTrue(refusal.startsWith("node8 with id 8 is not a member"), refusal);
         }
+    }
+
+    private Optional<String> objection(TestNode node, int id) {
+        Frame.Hello hello = new Frame.Hello(cluster.id, id, "node" + id, 1, ClosedPort.NUMBER, 0);
+        return node.fromLoop(() -> node.links.objection(hello, List.of(hello.name())));
     }
 
     @Test

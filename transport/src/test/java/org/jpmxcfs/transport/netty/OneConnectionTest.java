@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Two nodes share one connection, whichever of them has dialled it. */
 class OneConnectionTest {
     private static final String CONNECTED = "01";
-    private static final int UNREACHABLE_PORT = 9;
+    private static final int UNREACHABLE_PORT = ClosedPort.NUMBER;
 
     private final TestCluster cluster = new TestCluster();
     private final LinkIdentity second = cluster.identity(2);

@@ -41,7 +41,7 @@ class OtherVersionTest {
         try (LogLines log = new LogLines();
                 TestNode one = new TestNode(cluster.identity(1));
                 RawLink dialled = RawTls.dial(one.port(), other, "jpmxcfs/3")) {
-            one.connect(memberAt(9));
+            one.connect(memberAt(ClosedPort.NUMBER));
 
             dialled.hello(other);
 
@@ -88,7 +88,7 @@ class OtherVersionTest {
     @Test
     void shouldBeWaitedForWhileItsVersionIsUnknown() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1))) {
-            one.connect(memberAt(9));
+            one.connect(memberAt(ClosedPort.NUMBER));
 
             assertEquals(List.of(), localAnswers(one));
         }

@@ -42,7 +42,15 @@ final class RawLink implements AutoCloseable {
     /** Says who it is, truly or not, and more in the same breath. */
     void hello(LinkIdentity as, Frame... more) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        all.write(bytes(new Frame.Hello(as.clusterId(), as.nodeId(), as.nodeName(), 1, 9, 0)));
+        all.write(
+                bytes(
+                        new Frame.Hello(
+                                as.clusterId(),
+                                as.nodeId(),
+                                as.nodeName(),
+                                1,
+                                ClosedPort.NUMBER,
+                                0)));
         for (Frame frame : more) {
             all.write(bytes(frame));
         }

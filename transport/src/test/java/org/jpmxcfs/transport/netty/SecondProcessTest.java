@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Two processes have the key and id of node2, as after the clone of its machine. */
 class SecondProcessTest {
-    private static final Member UNREACHABLE = new Member(2, "node2", "127.0.0.1", 9, true);
+    private static final Member UNREACHABLE =
+            new Member(2, "node2", "127.0.0.1", ClosedPort.NUMBER, true);
 
     private final TestCluster cluster = new TestCluster();
     private final LinkIdentity second = cluster.identity(2);

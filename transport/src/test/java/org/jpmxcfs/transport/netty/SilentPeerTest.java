@@ -125,7 +125,7 @@ class SilentPeerTest {
     void shouldCloseAnAcceptedConnectionThatFallsSilent() throws IOException {
         try (TestNode one = impatient(SHORT_MILLIS);
                 RawLink link = RawTls.dial(one.port(), silent)) {
-            one.connect(memberAt(9));
+            one.connect(memberAt(ClosedPort.NUMBER));
             // At once, so that the silence begins after both, however slow this thread is.
             link.hello(silent, new Frame.Ping(5));
             assertInstanceOf(Frame.Welcome.class, link.read());
@@ -140,7 +140,7 @@ class SilentPeerTest {
         try (LogLines log = new LogLines();
                 TestNode one = new TestNode(cluster.identity(1));
                 RawLink link = RawTls.dial(one.port(), silent)) {
-            one.connect(memberAt(9));
+            one.connect(memberAt(ClosedPort.NUMBER));
             link.hello(silent);
             byte[] ping = RawLink.bytes(new Frame.Ping(1));
             byte[] pings = new byte[ping.length * 4096];
@@ -202,7 +202,7 @@ class SilentPeerTest {
         try (LogLines log = new LogLines();
                 TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(silent)) {
-            two.connect(memberAt(9).withVote(true)); // itself: it knows no other
+            two.connect(memberAt(ClosedPort.NUMBER).withVote(true)); // itself: it knows no other
             one.connect(two);
 
             log.await(
