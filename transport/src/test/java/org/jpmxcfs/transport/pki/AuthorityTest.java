@@ -176,6 +176,17 @@ class AuthorityTest {
     }
 
     @Test
+    void shouldMakeAKeyFromTheGivenGenerator() throws Exception {
+        assertEquals(Keys.generate(seeded()).getPublic(), Keys.generate(seeded()).getPublic());
+    }
+
+    private static SecureRandom seeded() throws Exception {
+        SecureRandom seeded = SecureRandom.getInstance("SHA1PRNG");
+        seeded.setSeed(1);
+        return seeded;
+    }
+
+    @Test
     void shouldTakeOnlyKeysOfItsCurve() throws Exception {
         // given
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -265,6 +276,8 @@ class AuthorityTest {
             assertThrows(
                     IllegalArgumentException.class,
                     () -> authority.issue(bad, keys.getPublic(), 1, CLOCK));
+            assertThrows(
+                    IllegalArgumentException.class, () -> Authority.create(bad, random, CLOCK));
         }
     }
 

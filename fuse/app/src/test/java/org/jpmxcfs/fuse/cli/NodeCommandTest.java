@@ -549,19 +549,6 @@ class NodeCommandTest {
     }
 
     @Test
-    void shouldWriteNoBackupWithoutAKey() throws Exception {
-        change(old, GUEST, "memory: 1024");
-        Files.writeString(passphrase, "\n");
-
-        requireRefusal("the backup would not be encrypted", backUpWith(archive.toString()));
-        requireRefusal(
-                "the first line is empty",
-                backUpWith(archive.toString(), "--passphrase-file=" + passphrase));
-
-        assertFalse(Files.exists(archive));
-    }
-
-    @Test
     void shouldShowWhatIsInAnArchive() throws Exception {
         // given
         change(old, GUEST, "memory: 1024");

@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,8 @@ import org.jpmxcfs.transport.pki.CmsReader;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup has all secrets of a node, and a restore writes its files as root. */
 class BackupSecretsTest {
@@ -71,6 +74,32 @@ class BackupSecretsTest {
         assertRefused("cannot be opened with this key", bytes, Optional.empty());
         bytes[bytes.length - 12] ^= 1; // in the authentication tag, which follows all content
         assertRefused("cannot be read whole", bytes, Optional.of(own));
+    }
+
+    /** After its data, gzip stops at other bytes, and ignores a failure within a next header. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0000", "1f8b0808"})
+    void shouldCheckTheAuthenticationTagThatGzipDoesNotReach(String afterGzip) throws IOException {
+        // given
+        ArchiveWriter writer = ArchiveWriter.encrypted(List.of(), null);
+        Optional<CmsReader> key = Optional.of(CmsReader.withKey(writer.ownKey()));
+        byte[] tiger = Names.toBytes("tiger");
+        ByteArrayOutputStream message = new ByteArrayOutputStream();
+        try (OutputStream encrypted = writer.encryption().open(message)) {
+            encrypted.write(plain(manifest().toBytes(), tiger, tiger));
+            encrypted.write(HexFormat.of().parseHex(afterGzip));
+            encrypted.write(Names.toBytes("x".repeat(1 << 16)));
+        }
+        byte[] bytes = message.toByteArray();
+        try (ArchiveReader intact = open(bytes, key)) {
+            intact.check();
+        }
+
+        // when
+        bytes[bytes.length - 12] ^= 1;
+
+        // then
+        assertRefused("cannot be read whole", bytes, key);
     }
 
     @Test

@@ -468,6 +468,53 @@ class FileGroupTest {
         assertTrue(broken.contains(Call.of("separated", List.of(LOW))));
     }
 
+    @Test
+    void shouldLeaveOverAChangeOfANonMemberDuringASynchronisation() {
+        alone();
+        byte[] change = changes(step(g -> g.submit(5, CHANGE))).get(0);
+        step(g -> g.changeMembers(List.of(SELF, LOW), List.of(LOW)));
+
+        step(g -> g.receive(HIGH, change));
+
+        assertEquals(Mode.LEAVE, group.mode());
+    }
+
+    @Test
+    void shouldLeaveOverTheStateOfANonMember() {
+        beginSynchronisation();
+
+        deliver(HIGH, state(newer.index()));
+
+        assertEquals(Mode.LEAVE, group.mode());
+    }
+
+    @Test
+    void shouldLeaveOverASecondStateOfAMember() {
+        beginSynchronisation();
+        deliver(LOW, state(tree.index()));
+
+        deliver(LOW, state(newer.index()));
+
+        assertEquals(Mode.LEAVE, group.mode());
+    }
+
+    @Test
+    void shouldIgnoreAStateOfAnotherSynchronisation() {
+        beginSynchronisation();
+        deliver(SELF, state(tree.index()));
+
+        deliver(LOW, new DcdbMessage.State(1000, new Epoch(6, 100, 1, 10), newer.index()));
+
+        assertEquals(Mode.START_SYNC, group.mode());
+    }
+
+    private void beginSynchronisation() {
+        quorate();
+        step(g -> g.join(SELF));
+        step(g -> g.changeMembers(List.of(SELF, LOW), List.of(SELF)));
+        deliver(LOW, new DcdbMessage.SyncStart(1000, EPOCH));
+    }
+
     /** This node's verification, up to where all members have its checksum. */
     private void check(byte[] sum) {
         deliverSent(step(g -> g.verify()));

@@ -210,6 +210,16 @@ class ElectionTest {
     }
 
     @Test
+    void shouldNotStandByOrderOfItsLeaderWithoutAVote() {
+        node = new DrivenReplica(List.of(voter(1).withVote(false), voter(2), voter(3)), 1, 1, 2);
+        node.receive(2, new Message.Heartbeat(2, 0, 3, 0));
+
+        node.receive(2, new Message.CampaignNow(2));
+
+        assertEquals(Role.FOLLOWER, node.role());
+    }
+
+    @Test
     void shouldStandAsAWitnessOnlyAfterEveryNodeWouldHave() {
         node = new DrivenReplica(List.of(witness(1), voter(2), voter(3)));
 

@@ -314,6 +314,63 @@ class EnrolmentTest {
     }
 
     @Test
+    void shouldRefuseOnlyTheGuestIdsThatAnotherNodeHas() throws Exception {
+        // given
+        for (String guest : List.of("node1/qemu-server/100.conf", "node2/qemu-server/101.conf")) {
+            files.makeDirectoriesAbove("nodes/" + guest);
+            files.replace("nodes/" + guest, new byte[0]);
+        }
+        ClusterJoin join = new ClusterJoin(invite("node2"), 5410);
+        byte[] request = join.request(0, List.of(), List.of(100L, 101L, 102L), CLOCK.millis());
+
+        // when
+        byte[] answer =
+                desk(CLOCK)
+                        .answer(request, InetAddress.getLoopbackAddress())
+                        .toCompletableFuture()
+                        .join();
+
+        // then
+        assertEquals(
+                List.of(100L),
+                assertThrows(ClusterJoin.TakenIdsException.class, () -> join.identity(answer))
+                        .taken);
+    }
+
+    @Test
+    void shouldAdmitNobodyAndCallNobodyRemovedAfterAnInternalError() throws Exception {
+        Token token = invite("node2");
+        usedIds = null;
+
+        assertRefused("an internal error on node1 (NullPointerException)", () -> join(token));
+        assertFalse(desk(CLOCK).hasLeft(7));
+    }
+
+    @Test
+    void shouldAcceptAClockThatIsOffByFiveMinutes() throws Exception {
+        InstantSource ahead = InstantSource.fixed(NOW.plus(Duration.ofMinutes(5)));
+
+        joining(desk(CLOCK), ahead).join(invite("node2"), 0, Optional.empty(), 5410);
+
+        assertEquals(2, membership().read().members().size());
+    }
+
+    @Test
+    void shouldWarnIfAnOlderMemberHasTakenOnlyTheFirstAddress() {
+        byte[] answer = StatusJson.bytes(ClusterJoin.Answer.refused(null));
+
+        assertEquals(Optional.empty(), ClusterJoin.linkWarning(answer, 1));
+        assertTrue(ClusterJoin.linkWarning(answer, 2).orElseThrow().contains("older version"));
+    }
+
+    @Test
+    void shouldKeepTheKeyOfTheAuthorityBelowPriv() throws Exception {
+        String key = Names.ofBytes(files.read("priv/jpmxcfs/ca.key").orElseThrow());
+
+        assertTrue(Keys.belong(Pem.privateKey("ca.key", key), founder.link().authority()));
+    }
+
+    @Test
     void shouldMakeANewKeyForEachJoinAndEachServer() throws Exception {
         Token token = invite("node2");
         ClusterAuthority authority = new ClusterAuthority(files, CLOCK);
