@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,8 +19,10 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.audit.ChainHead;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.transport.Logged;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.junit.jupiter.api.Test;
@@ -137,6 +140,44 @@ class AuditVerifyTest {
         // then
         assertTrue(run.out().contains("a had another journal, of which b has"), run::toString);
         assertTrue(run.out().contains("copied its tree from another node"), run::toString);
+    }
+
+    @Test
+    void shouldFailForAnAlteredVoteWhichNoHashCovers() throws IOException {
+        // given
+        record();
+        Path segment;
+        try (StoredNode node = StoredNode.open(dir)) {
+            node.journal.saveBallot(new Ballot(1, 0x56565656)); // VVVV in either byte order
+            List<SegmentStat> segments = node.journal.stat().segments();
+            segment = segments.get(segments.size() - 1).file();
+        }
+        assertEquals(0, verify().status());
+
+        // when
+        String bytes = Files.readString(segment, StandardCharsets.ISO_8859_1);
+        Files.writeString(segment, bytes.replace("VVVV", "WWWW"), StandardCharsets.ISO_8859_1);
+
+        // then
+        CommandRun.assertRefused("fails its checksum", verify());
+    }
+
+    @Test
+    void shouldFailForADamagedBaseOfTheArchive() throws IOException {
+        // given
+        try (StoredNode node = StoredNode.open(dir);
+                AuditTrail trail = AuditTrailTest.trail(node, entries)) {
+            node.write("file", "x");
+            node.archiveAll();
+            trail.advance();
+        }
+        assertEquals(0, verify().status());
+
+        // when
+        Files.writeString(new DataDirectory(dir).archive().base(), "no database");
+
+        // then
+        CommandRun.assertRefused("archive", verify());
     }
 
     private ChainHead record() throws IOException {

@@ -382,7 +382,7 @@ public final class AuditCommand {
             answer.earlierJournals.forEach(line -> out.println(line + "."));
             for (long index : answer.knownTooOld) {
                 out.printf(
-                        "--known: entry %d is older than the journal, and was not compared.%n",
+                        "--known: entry %d is older than the verified entries, and was not compared.%n",
                         index);
             }
         }
