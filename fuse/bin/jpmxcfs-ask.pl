@@ -8,7 +8,7 @@ my $SOCKETS = '/run/jpmxcfs';
 my $SECONDS_MAX = 2;    # a little more than the daemon gives a command
 
 # Constants of Linux. The module Socket would take three times as long to load as Perl to start.
-my ($AF_UNIX, $SOCK_STREAM, $TIOCGWINSZ) = (1, 1, 0x5413);
+my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $TIOCGWINSZ) = (1, 1, 1, 17, 0x5413);
 
 my ($launcher, $build, @words) = @ARGV;
 my $directory = readlink('/proc/self/cwd') // '/';
@@ -47,6 +47,13 @@ sub demo_socket {
     return $owner == 0 ? ("$demo/$node" => "$demo/.jpmxcfs-demo/$node.socket") : ();
 }
 
+# A reply names the pager to run, and another user may have exchanged a directory on the way to a demo's socket.
+sub is_of_this_user {
+    my ($daemon) = @_;
+    my (undef, $uid) = unpack('iI', getsockopt($daemon, $SOL_SOCKET, $SO_PEERCRED) // '');
+    return defined $uid && $uid == $>;
+}
+
 # Connects to the daemon that is most likely meant. It refuses a command about another node.
 sub connect_to_daemon {
     my @points = point_of_data_dir();
@@ -61,7 +68,8 @@ sub connect_to_daemon {
     }
     for my $point (grep { $sockets{$_} } @points) {
         socket(my $daemon, $AF_UNIX, $SOCK_STREAM, 0) or last;
-        return ($daemon, $point) if connect($daemon, pack('S Z*', $AF_UNIX, $sockets{$point}));
+        connect($daemon, pack('S Z*', $AF_UNIX, $sockets{$point})) or next;
+        return ($daemon, $point) if is_of_this_user($daemon);
     }
     die "no daemon\n";
 }
