@@ -6,6 +6,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.http.WebRequest;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.FailedAttempts;
@@ -32,9 +33,9 @@ public final class Authenticator {
 
     private final SecureRandom random = new SecureRandom();
     private final OpenSecrets<Author> codes;
-    private final OpenSecrets<Session> sessions = new OpenSecrets<>(SESSIONS_MAX, SESSION_VALID);
+    private final OpenSecrets<Session> sessions;
     private final AccessTokens tokens;
-    private final FailedAttempts attempts = new FailedAttempts(System::nanoTime);
+    private final FailedAttempts attempts;
     private final String cookie;
     private final String cookieEnd;
 
@@ -51,6 +52,16 @@ public final class Authenticator {
     public record Admission(WebUser caller, Session session) {}
 
     public Authenticator(OpenSecrets<Author> codes, AccessTokens tokens, boolean isSecure) {
+        this(codes, tokens, isSecure, System::nanoTime);
+    }
+
+    Authenticator(
+            OpenSecrets<Author> codes,
+            AccessTokens tokens,
+            boolean isSecure,
+            LongSupplier nanoClock) {
+        this.sessions = new OpenSecrets<>(SESSIONS_MAX, SESSION_VALID, nanoClock);
+        this.attempts = new FailedAttempts(nanoClock);
         this.codes = codes;
         this.tokens = tokens;
         // Browsers send cookies to all ports of a host, where several servers may be reached

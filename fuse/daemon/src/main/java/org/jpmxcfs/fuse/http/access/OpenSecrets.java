@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jpmxcfs.log.model.Author;
 
 /**
@@ -19,20 +20,26 @@ public final class OpenSecrets<T> {
 
     private final int countMax;
     private final long validNanos;
+    private final LongSupplier nanoClock;
     private final Map<String, Open<T>> byHash =
             new LinkedHashMap<>(); // oldest first; guarded by this
 
     private record Open<T>(T value, long madeNanos) {}
 
     /** Starts without any. With {@code countMax} of them, a new one replaces the oldest. */
-    public OpenSecrets(int countMax, Duration valid) {
+    public OpenSecrets(int countMax, Duration valid, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.countMax = countMax;
         validNanos = valid.toNanos();
     }
 
     /** For the codes of login links, each with the user that has requested it. */
     public static OpenSecrets<Author> ofCodes() {
-        return new OpenSecrets<>(CODES_MAX, CODE_VALID);
+        return ofCodes(System::nanoTime);
+    }
+
+    static OpenSecrets<Author> ofCodes(LongSupplier nanoClock) {
+        return new OpenSecrets<>(CODES_MAX, CODE_VALID, nanoClock);
     }
 
     /** Accepts a secret with this {@link Secret#hash}. Returns false if that is malformed. */
@@ -44,7 +51,7 @@ public final class OpenSecrets<T> {
         if (byHash.size() == countMax) {
             byHash.remove(byHash.keySet().iterator().next());
         }
-        byHash.put(hash, new Open<>(value, System.nanoTime()));
+        byHash.put(hash, new Open<>(value, nanoClock.getAsLong()));
         return true;
     }
 
@@ -63,6 +70,6 @@ public final class OpenSecrets<T> {
     }
 
     private boolean isValid(Open<T> open) {
-        return System.nanoTime() - open.madeNanos < validNanos;
+        return nanoClock.getAsLong() - open.madeNanos < validNanos;
     }
 }

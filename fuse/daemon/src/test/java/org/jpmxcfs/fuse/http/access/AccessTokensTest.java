@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
@@ -79,5 +81,48 @@ class AccessTokensTest {
         assertFalse(at(NOW).remove("backup"));
         assertEquals(Optional.empty(), at(NOW).callerOf(token));
         assertTrue(at(NOW).list().isEmpty());
+    }
+
+    @Test
+    void shouldListTokensWithTheirRightsAndEnds() throws Exception {
+        String token = at(NOW).add("writer", false, Optional.empty(), random);
+        at(NOW).add("reader", true, Optional.of(HOUR), random);
+
+        assertEquals(Optional.of(false), at(NOW).callerOf(token).map(WebUser::isReadOnly));
+        assertEquals(Optional.empty(), at(NOW).callerOf("writer"));
+        assertEquals(
+                List.of(
+                        new AccessTokens.Known("reader", true, "2026-11-22T13:00:00Z"),
+                        new AccessTokens.Known("writer", false, null)),
+                at(NOW).list());
+    }
+
+    @Test
+    void shouldGrantNoMoreThanAFileClearlySays() throws Exception {
+        store("plain", "{'secretSha256':'HASH'}");
+        store("timeless", "{'secretSha256':'HASH','expires':'soon'}");
+        store("hashless", "{'readOnly':false}");
+        store("torn", "{'secretSha256':'HASH'");
+
+        assertEquals(Optional.of(true), at(NOW).callerOf("plain.s").map(WebUser::isReadOnly));
+        for (String name : List.of("timeless", "hashless", "torn")) {
+            assertEquals(Optional.empty(), at(NOW).callerOf(name + ".s"), name);
+        }
+    }
+
+    @Test
+    void shouldTakeNoPathForTheNameOfAToken() throws Exception {
+        store("below/it", "{'secretSha256':'HASH'}");
+
+        assertEquals(Optional.empty(), at(NOW).callerOf("below/it.s"));
+        assertFalse(at(NOW).remove("below/it"));
+    }
+
+    /** Writes the file of a token whose secret is "s". */
+    private void store(String name, String json) throws IOException {
+        String path = "priv/jpmxcfs/tokens/" + name;
+        String text = json.replace('\'', '"').replace("HASH", Secret.hash("s"));
+        files.makeDirectoriesAbove(path);
+        files.replace(path, text.getBytes(StandardCharsets.UTF_8));
     }
 }
