@@ -50,33 +50,6 @@ class TabPerlTest {
     }
 
     @Test
-    void shouldAddItsRoutesOnlyToProgramsOfTheApi() {
-        String routes =
-                """
-                GET /
-                DELETE /announcement
-                GET /changes / Sys.Audit
-                GET /changes/plan / Sys.Audit
-                POST /changes/plan / Sys.Audit
-                GET /findings / Sys.Audit
-                GET /guests/{vmid} /vms/{vmid} VM.Audit
-                GET /guests/{vmid}/blame /vms/{vmid} VM.Audit
-                GET /guests/{vmid}/plan /vms/{vmid} VM.Audit
-                POST /guests/{vmid}/plan /vms/{vmid} VM.Audit
-                GET /guests/{vmid}/undo /vms/{vmid} VM.Audit
-                POST /guests/{vmid}/undo /vms/{vmid} VM.Audit
-                BELOW /jpmxcfs
-                GET /nodes/{node} /nodes/{node} Sys.Audit
-                GET /nodes/{node}/plan /nodes/{node} Sys.Audit
-                POST /nodes/{node}/plan /nodes/{node} Sys.Audit
-                """;
-
-        assertEquals(new CommandRun(0, routes, ""), run("/usr/bin/pvedaemon", "routes"));
-        assertEquals(new CommandRun(0, routes, ""), run("pvesh", "routes"));
-        assertEquals(new CommandRun(0, "", ""), run("/usr/sbin/qm", "routes"));
-    }
-
-    @Test
     void shouldAddTheScriptOnlyToThePageOfTheManager() {
         CommandRun page = run("pveproxy", "page");
 
@@ -115,8 +88,7 @@ class TabPerlTest {
         "node3=1000, localhost",
         "node1=990 node2=1000, node2",
         "node1=500 node2=1000, node2",
-        "node1=1000 source=node2, node2",
-        "source=node9, 400 the source is no node of this cluster"
+        "node1=1000 source=node2, node2"
     })
     void shouldForwardToANodeThatHasAHistory(String announced, String node) {
         assertEquals(node, run("pveproxy", ("source " + announced).split(" ", -1)).out().strip());
@@ -350,14 +322,6 @@ class TabPerlTest {
         assertTrue(call("changes", "node3=").startsWith("503 jpmxcfs on node3 is stopped"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"guest_changes", "blame", "undo"})
-    void shouldRefuseAContainerWithAnEnvironmentAsProxmoxDoes(String route) {
-        assertEquals(
-                "403 Permission check failed (/vms/200, VM.Config.Options)\n",
-                call(route, "vmid=200", "change=1"));
-    }
-
     @Test
     void shouldRefuseARequestWhileAnotherIsOpen() throws IOException {
         try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -429,6 +393,11 @@ class TabPerlTest {
     }
 
     private List<String> command(String program, String... words) {
+        return command(directory, program, words);
+    }
+
+    /** Runs the tab's Perl as a part of one of Proxmox's programs. */
+    static List<String> command(Path directory, String program, String... words) {
         List<String> command = new ArrayList<>(List.of("perl", "-T", "-I" + directory));
         command.addAll(List.of("-I" + MODULES, "-I" + STAND_INS, STAND_INS + "/program.pl"));
         command.addAll(List.of(program, directory.toString()));
