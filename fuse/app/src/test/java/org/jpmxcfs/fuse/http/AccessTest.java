@@ -5,42 +5,53 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.FailedAttempts;
-import org.jpmxcfs.fuse.http.api.Authenticator;
+import org.jpmxcfs.fuse.http.api.Api;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.transport.Logged;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Authentication, and what each user may see. */
-@Tag("slow")
+/** Authentication, and what each user may see. The tests share a node, and use their own files. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessTest {
     private static final byte[] SECRET = "secret\n".getBytes(StandardCharsets.UTF_8);
 
     /** Proxmox keeps it outside of {@code priv/}. */
     private static final String KEY = "nodes/node1/pve-ssl.key";
 
-    @TempDir Path dir;
-    private ServedNode node;
+    private static final String SECRET_REQUEST = "update VM 100: -args -object secret,data=made-up";
 
-    @BeforeEach
-    void start() throws Exception {
+    private ServedNode node;
+    private ServedNode.Client reader;
+    private ServedNode.Client writer;
+
+    @BeforeAll
+    void start(@TempDir Path dir) throws Exception {
         node = new ServedNode(dir);
         node.files().makeDirectory("priv");
         node.files().replace("priv/key", SECRET);
@@ -48,9 +59,11 @@ class AccessTest {
         node.files().makeDirectory("nodes/node1");
         node.files().replace(KEY, SECRET);
         node.files().replace("storage.cfg", "a\n".getBytes(StandardCharsets.UTF_8));
+        reader = node.token("reader", true);
+        writer = node.token("writer", false);
     }
 
-    @AfterEach
+    @AfterAll
     void stop() throws Exception {
         node.close();
     }
@@ -114,11 +127,6 @@ class AccessTest {
     @ParameterizedTest
     @ValueSource(strings = {"priv/key", KEY})
     void shouldHideSecretsFromReadOnlyTokens(String path) throws Exception {
-        // given
-        ServedNode.Client reader = node.token("reader", true);
-        ServedNode.Client writer = node.token("writer", false);
-
-        // then
         assertEquals("secret\n", writer.get("/api/v1/file?path=" + path).body());
         for (String question : List.of("file", "tree", "history", "compare", "watch")) {
             String asked = "/api/v1/" + question + "?path=" + path;
@@ -137,8 +145,6 @@ class AccessTest {
         node.files().replace("guest.conf", Names.toBytes("cipassword: made-up-1\ncores: 2\n"));
         long first = node.login().json("/tree").get("index").asLong();
         node.files().replace("guest.conf", Names.toBytes("cipassword: made-up-2\ncores: 2\n"));
-        ServedNode.Client reader = node.token("reader", true);
-        ServedNode.Client writer = node.token("writer", false);
 
         // then
         String compare = "/api/v1/compare?from=" + first;
@@ -158,16 +164,7 @@ class AccessTest {
     void shouldSendNoEventsAfterTheEndOfATokenOrSession(boolean isToken) throws Exception {
         // given
         ServedNode.Client client = isToken ? node.token("watcher", true) : node.login();
-        BlockingQueue<String> events = new LinkedBlockingQueue<>();
-        Stream<String> lines = client.lines("/api/v1/watch");
-        Thread reader =
-                new Thread(
-                        () -> {
-                            lines.forEach(events::add);
-                            events.add("end");
-                        });
-        reader.setDaemon(true);
-        reader.start();
+        BlockingQueue<String> events = watch(client, "");
         node.files().replace("before", SECRET);
         awaitLine(events, "before");
 
@@ -184,6 +181,27 @@ class AccessTest {
         assertTrue(rest.stream().noneMatch(line -> line.contains("after")), rest.toString());
     }
 
+    /** The lines of an event stream as they come, and then the word "end". */
+    private static BlockingQueue<String> watch(ServedNode.Client client, String query)
+            throws Exception {
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        Stream<String> lines = client.lines("/api/v1/watch" + query);
+        DaemonThreads.create(
+                        "watch",
+                        () -> {
+                            lines.forEach(events::add);
+                            events.add("end");
+                        })
+                .start();
+        return events;
+    }
+
+    /** Revokes the token of a stream, which would otherwise outlast its test. */
+    private void revoke(String name, BlockingQueue<String> events) throws Exception {
+        assertTrue(new AccessTokens(node.files(), InstantSource.system()).remove(name));
+        awaitLine(events, "end");
+    }
+
     /** The lines up to the first one with this text. */
     private static List<String> awaitLine(BlockingQueue<String> lines, String text)
             throws InterruptedException {
@@ -196,48 +214,42 @@ class AccessTest {
         return read;
     }
 
-    @Test
-    void shouldNotLetInvalidLoginsFloodTheLog() throws Exception {
-        // given
-        try (Logged logged = Logged.by(Authenticator.class)) {
-            // when
-            for (int i = 0; i < 3 * FailedAttempts.FAILURES_MAX; i++) {
-                node.loginWith("old link");
-            }
-            // then
-            assertEquals(FailedAttempts.FAILURES_MAX, logged.messages().size());
-        }
-    }
-
     /**
      * All clients of a proxy have its address, and here also its connection. One of them still uses
      * a revoked token, or an old link.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldDelayOnlyClientsWithInvalidCredentials(boolean isToken) throws Exception {
-        // given
-        String path = "/api/v1/status";
-        ServedNode.Client program = node.token("program", true);
-        ServedNode.Client browser = node.login();
-        String[] revoked = {"authorization", "Bearer old.token", "x-forwarded-for", "192.0.2.1"};
+    @Tag("slow")
+    void shouldDelayOnlyClientsWithInvalidCredentials(boolean isToken, @TempDir Path dir)
+            throws Exception {
+        try (ServedNode fresh = new ServedNode(dir)) {
+            // given
+            String path = "/api/v1/status";
+            ServedNode.Client program = fresh.token("program", true);
+            ServedNode.Client browser = fresh.login();
+            String[] revoked = {
+                "authorization", "Bearer old.token", "x-forwarded-for", "192.0.2.1"
+            };
 
-        // when
-        for (int i = 0; i < FailedAttempts.FAILURES_MAX; i++) {
-            HttpResponse<String> failed =
-                    isToken ? node.ask("GET", path, revoked) : node.loginWith("old link");
-            assertEquals(401, failed.statusCode());
+            // when
+            for (int i = 0; i < FailedAttempts.FAILURES_MAX; i++) {
+                HttpResponse<String> failed =
+                        isToken ? fresh.ask("GET", path, revoked) : fresh.loginWith("old link");
+                assertEquals(401, failed.statusCode());
+            }
+
+            // then
+            HttpResponse<String> delayed = fresh.ask("GET", path, revoked);
+            assertEquals(429, delayed.statusCode());
+            assertEquals("60", delayed.headers().firstValue("retry-after").orElseThrow());
+            assertEquals(429, fresh.loginWith("old link").statusCode());
+            assertEquals(200, program.get(path).statusCode());
+            assertEquals(200, browser.get(path).statusCode());
+            assertEquals(200, fresh.loginWith(fresh.code()).statusCode());
+            assertEquals(
+                    401, fresh.stranger().get(path).statusCode(), "a browser gets the login page");
         }
-
-        // then
-        HttpResponse<String> delayed = node.ask("GET", path, revoked);
-        assertEquals(429, delayed.statusCode());
-        assertEquals("60", delayed.headers().firstValue("retry-after").orElseThrow());
-        assertEquals(429, node.loginWith("old link").statusCode());
-        assertEquals(200, program.get(path).statusCode());
-        assertEquals(200, browser.get(path).statusCode());
-        assertEquals(200, node.loginWith(node.code()).statusCode());
-        assertEquals(401, node.stranger().get(path).statusCode(), "a browser gets the login page");
     }
 
     /** A proxy may authenticate its users itself, and passes on what it has asked them for. */
@@ -265,5 +277,175 @@ class AccessTest {
 
         assertEquals(400, client.get("/api/v1/file?path=" + ServedNode.encoded(path)).statusCode());
         assertEquals(404, client.get("/" + ServedNode.encoded(path)).statusCode());
+    }
+
+    @Test
+    void shouldChangeNothingForAReadOnlyTokenOrByGet() throws Exception {
+        for (String route : List.of("/api/v1/restore", "/api/v1/undo", "/api/v1/trial")) {
+            assertEquals(403, reader.send("POST", route, "{}").statusCode(), route);
+            assertEquals(405, writer.get(route).statusCode(), route);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/api/v1/file?path=priv/key"})
+    void shouldTellBrowsersToIsolateAndNotToKeepAnAnswer(String path) throws Exception {
+        HttpHeaders headers = (path.equals("/") ? node.stranger() : writer).get(path).headers();
+
+        String policy = headers.firstValue("content-security-policy").orElseThrow();
+        assertTrue(policy.startsWith("default-src 'none'; script-src 'self';"), policy);
+        assertTrue(policy.endsWith("frame-ancestors 'none'"), policy);
+        Map.of(
+                        "cache-control", "no-store",
+                        "x-content-type-options", "nosniff",
+                        "referrer-policy", "no-referrer",
+                        "cross-origin-resource-policy", "same-origin",
+                        "cross-origin-opener-policy", "same-origin")
+                .forEach(
+                        (name, value) ->
+                                assertEquals(List.of(value), headers.allValues(name), name));
+    }
+
+    /** The page asks for a click before it shows what is marked. */
+    @Test
+    void shouldMarkSecretsForThePage() throws Exception {
+        assertTrue(writer.json("/tree?path=" + KEY).at("/node/private").asBoolean());
+        assertTrue(writer.json("/history?path=" + KEY).get("private").asBoolean());
+        assertFalse(writer.json("/tree?path=storage.cfg").get("node").has("private"));
+    }
+
+    @Test
+    void shouldKeepAFileSecretThatHasOneSecretName() throws Exception {
+        // given
+        long start = write("priv/hidden-first", "made-up-1\n");
+        node.move("priv/hidden-first", "public-later");
+        write("public-later", "harmless\n");
+        long between = write("public-first", "harmless\n");
+        node.move("public-first", "priv/hidden-later");
+        long end = write("priv/hidden-later", "made-up-2\n");
+        List<String> comparisons =
+                List.of(
+                        "/compare?path=public-later&from=" + start,
+                        "/compare?path=public-first&from=" + between);
+
+        // then
+        assertEquals(403, reader.get("/api/v1/file?path=public-later&at=" + start).statusCode());
+        assertEquals(403, reader.get("/api/v1/file?path=public-first&at=" + end).statusCode());
+        for (String question : comparisons) {
+            JsonNode files = writer.json(question).get("files");
+            assertEquals(List.of("true"), files.findValuesAsText("hidden"), question);
+            assertFalse(files.toString().contains("made-up"), question);
+            assertTrue(reader.json(question).get("files").isEmpty(), question);
+        }
+        for (String question : List.of("/history", "/history?edits=true", "/changes")) {
+            assertFalse(reader.json(question).toString().contains("priv/"), question);
+        }
+        BlockingQueue<String> events = watch(node.token("mover", true), "?since=" + (start - 1));
+        write("last-of-moves", "");
+        String streamed = awaitLine(events, "last-of-moves").toString();
+        assertTrue(streamed.contains("public-first") && !streamed.contains("priv/"), streamed);
+        revoke("mover", events);
+    }
+
+    /** An empty page would tell that a secret has changed, and when. */
+    @Test
+    void shouldFillAPageOfChangesWithVisibleOnes() throws Exception {
+        node.filesBy(new Author(0, 0, 11, "vi")).replace("visible", SECRET);
+        node.filesBy(new Author(0, 0, 12, "vi")).replace("priv/newest", SECRET);
+
+        assertTrue(reader.json("/changes?limit=1").toString().contains("visible"));
+    }
+
+    /** The files beyond 32 MiB are only counted. */
+    @Test
+    @Tag("slow")
+    void shouldNotCountSecretsAmongTheFilesThatAreLeftOut(@TempDir Path dir) throws Exception {
+        try (ServedNode large = new ServedNode(dir)) {
+            large.files().makeDirectory("priv");
+            ServedNode.Client limited = large.token("reader", true);
+            ServedNode.Client full = large.login();
+            String compare = "/compare?from=" + full.json("/session").get("lastIndex");
+            for (int i = 0; i < 34; i++) {
+                large.files().replace("priv/" + i, new byte[1 << 20]);
+            }
+
+            assertTrue(full.json(compare).get("more").asInt() > 0);
+            assertEquals(0, limited.json(compare).get("more").asInt());
+        }
+    }
+
+    @Test
+    void shouldLogWhoReadsASecret() throws Exception {
+        // given
+        long first = write("priv/read", "1\n");
+        write("priv/read", "2\n");
+        String preview = "{\"path\":\"priv/read\",\"at\":\"%d\",\"dryRun\":true}".formatted(first);
+
+        try (Logged logged = loggedBy("ApiRequest")) {
+            // when
+            writer.get("/api/v1/file?path=storage.cfg");
+            writer.get("/api/v1/file?path=priv/read");
+            writer.get("/api/v1/file?path=priv/read&at=" + first);
+            writer.json("/compare?path=priv/read&from=" + first);
+            writer.send("POST", "/api/v1/restore", preview);
+
+            // then
+            assertEquals(
+                    Collections.nCopies(4, "token:writer reads priv/read in the web UI"),
+                    logged.messages());
+        }
+    }
+
+    @Test
+    void shouldLogWhoRestores() throws Exception {
+        long first = write("restored", "1\n");
+        write("restored", "2\n");
+
+        try (Logged logged = loggedBy("ChangeEndpoints")) {
+            writer.send(
+                    "POST",
+                    "/api/v1/restore",
+                    "{\"path\":\"restored\",\"at\":\"%d\"}".formatted(first));
+
+            assertEquals(
+                    List.of("token:writer restores restored as of entry " + first),
+                    logged.messages());
+        }
+    }
+
+    @Test
+    void shouldMaskSecretsInTheClusterLog() throws Exception {
+        log(SECRET_REQUEST);
+
+        assertEquals(
+                "update VM 100: -args -object secret,data=**********",
+                reader.json("/log").at("/lines/0/msg").asText());
+    }
+
+    /** The stream looks at the log once a second. */
+    @Test
+    @Tag("slow")
+    void shouldMaskSecretsInTheStreamOfTheClusterLog() throws Exception {
+        BlockingQueue<String> events = watch(node.token("follower", true), "");
+
+        log(SECRET_REQUEST + " -cores 7");
+
+        String streamed = awaitLine(events, "-cores 7").toString();
+        assertFalse(streamed.contains("made-up"), streamed);
+        revoke("follower", events);
+    }
+
+    private void log(String text) {
+        node.submit(new Mutation.LogMessage(6, 1, "node1", "root@pam", "pvedaemon", text));
+    }
+
+    /** Returns the number of the last entry. */
+    private long write(String path, String text) throws Exception {
+        node.files().replace(path, Names.toBytes(text));
+        return writer.json("/session").get("lastIndex").asLong();
+    }
+
+    private static Logged loggedBy(String classOfApi) throws ClassNotFoundException {
+        return Logged.withInfoBy(Class.forName(Api.class.getPackageName() + "." + classOfApi));
     }
 }

@@ -47,6 +47,7 @@ class HostileClientsTest {
             strings = {
                 "Content-Length: 5|Transfer-Encoding: chunked|",
                 "Transfer-Encoding: chunked|Content-Length: 5|",
+                "Transfer-Encoding: chunked|",
                 "Transfer-Encoding: xchunked|",
                 "Transfer-Encoding: chunked|Transfer-Encoding: identity|",
                 "Transfer-Encoding : chunked|",
@@ -80,6 +81,17 @@ class HostileClientsTest {
 
         assertTrue(answers.isEmpty() || answers.startsWith("HTTP/1.1 431"), answers);
         assertEquals(200, node.stranger().get("/login").statusCode());
+    }
+
+    @Test
+    void shouldRefuseALongPathAndLongHeaders() throws Exception {
+        String request = "GET /login?%s HTTP/1.1\r\nHost: x\r\nConnection: close\r\nX: %s\r\n\r\n";
+
+        String toPath = node.raw(request.formatted("a".repeat(8 << 10), "a"));
+        String toHeaders = node.raw(request.formatted("a", "a".repeat(16 << 10)));
+
+        assertTrue(toPath.startsWith("HTTP/1.1 414"), toPath);
+        assertTrue(toHeaders.startsWith("HTTP/1.1 431"), toHeaders);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.http;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,12 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.transport.FreePort;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,16 +38,15 @@ class ConnectionLimitsTest {
     private HttpServer server;
     private int port;
 
-    @BeforeEach
-    void start() throws IOException {
+    private void start(Duration requestWithin, Executor executor) throws IOException {
         port = FreePort.next();
         server =
                 HttpServer.start(
                         "limits-test",
                         new InetSocketAddress("127.0.0.1", port),
-                        new HttpServer.Limits(CONNECTIONS_MAX, 1_000, Duration.ofSeconds(1)),
+                        new HttpServer.Limits(CONNECTIONS_MAX, 1_000, requestWithin),
                         request -> WebResponse.of(200, "text/plain", ANSWER),
-                        Runnable::run,
+                        executor,
                         null);
     }
 
@@ -58,6 +60,7 @@ class ConnectionLimitsTest {
 
     @Test
     void shouldAnswerAClientWhileAnotherOneWantsAllConnections() throws IOException {
+        start(Duration.ofSeconds(1), Runnable::run);
         for (int i = 0; i < 2 * CONNECTIONS_MAX; i++) {
             connect("127.0.0.1");
         }
@@ -66,8 +69,38 @@ class ConnectionLimitsTest {
     }
 
     @Test
+    void shouldRefuseAConnectionWhileAllOthersHaveARequestInProgress() throws IOException {
+        // given: the server answers none of the first requests
+        AtomicInteger requestCount = new AtomicInteger();
+        start(
+                Duration.ofMinutes(10),
+                answer -> {
+                    if (requestCount.incrementAndGet() > CONNECTIONS_MAX) {
+                        answer.run();
+                    }
+                });
+        for (int i = 0; i < CONNECTIONS_MAX; i++) {
+            connect("127.0.0.1")
+                    .getOutputStream()
+                    .write(REQUEST.getBytes(StandardCharsets.US_ASCII));
+        }
+        Until.holds("all requests have come", () -> requestCount.get() == CONNECTIONS_MAX);
+
+        // then
+        assertFalse(isAnswered("127.0.0.2"));
+    }
+
+    @Test
+    void shouldCloseAConnectionThatSendsNoRequestInTime() throws IOException {
+        start(Duration.ofMillis(10), Runnable::run);
+
+        assertEquals(-1, connect("127.0.0.1").getInputStream().read());
+    }
+
+    @Test
     @Tag("slow")
     void shouldCloseTheConnectionsOfAClientThatTakesNoAnswers() throws IOException {
+        start(Duration.ofSeconds(1), Runnable::run);
         for (int i = 0; i < CONNECTIONS_MAX; i++) {
             connect("127.0.0.1")
                     .getOutputStream()

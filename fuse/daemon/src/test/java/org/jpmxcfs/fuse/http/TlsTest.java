@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -26,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.transport.FreePort;
@@ -52,7 +55,10 @@ class TlsTest {
     private int port;
 
     private TlsIdentity.Source issue(long version) {
-        KeyPair keys = Keys.generate(random);
+        return issue(version, Keys.generate(random));
+    }
+
+    private TlsIdentity.Source issue(long version, KeyPair keys) {
         String certificate =
                 Pem.of(authority.issue("localhost", keys.getPublic(), 10, InstantSource.system()));
         return new TlsIdentity.Source(
@@ -182,6 +188,27 @@ class TlsTest {
             // then
             assertEquals(ALERT, answer[0], name);
             assertEquals(PROTOCOL_VERSION, answer[6], name);
+        }
+    }
+
+    @Test
+    void shouldRefuseACipherWithoutAuthenticatedEncryption() throws Exception {
+        KeyPairGenerator likeProxmox = KeyPairGenerator.getInstance("RSA");
+        likeProxmox.initialize(2_048);
+        source = issue(2, likeProxmox.generateKeyPair());
+
+        shakeHands("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
+
+        assertThrows(IOException.class, () -> shakeHands("TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA"));
+    }
+
+    private void shakeHands(String cipher) throws Exception {
+        SSLContext context = client("TLSv1.2", HttpClient.Version.HTTP_1_1).sslContext();
+        try (SSLSocket socket =
+                (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.setSSLParameters(
+                    new SSLParameters(new String[] {cipher}, new String[] {"TLSv1.2"}));
+            socket.startHandshake();
         }
     }
 

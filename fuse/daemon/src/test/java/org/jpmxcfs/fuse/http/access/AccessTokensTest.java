@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +118,19 @@ class AccessTokensTest {
 
         assertEquals(Optional.empty(), at(NOW).callerOf("below/it.s"));
         assertFalse(at(NOW).remove("below/it"));
+    }
+
+    @Test
+    void shouldKeepAtMostAThousandTokens(@TempDir Path mount) throws IOException {
+        Path directory = Files.createDirectories(mount.resolve("priv/jpmxcfs/tokens"));
+        for (int i = 1; i < 1_000; i++) {
+            Files.createFile(directory.resolve("token" + i));
+        }
+        AccessTokens tokens = new AccessTokens(new MountedFiles(mount), InstantSource.fixed(NOW));
+
+        tokens.add("last", true, Optional.empty(), random);
+
+        assertThrows(UserException.class, () -> tokens.add("more", true, Optional.empty(), random));
     }
 
     /** Writes the file of a token whose secret is "s". */
