@@ -397,6 +397,18 @@ class AccessTest {
     }
 
     @Test
+    void shouldLogASecretThatIsReadByAFormerName() throws Exception {
+        write("draft", "1\n");
+        node.move("draft", "priv/final");
+        long secret = write("priv/final", "2\n");
+
+        try (Logged logged = loggedBy("ApiRequest")) {
+            assertEquals("2\n", writer.get("/api/v1/file?path=draft&at=" + secret).body());
+            assertEquals(List.of("token:writer reads priv/final in the web UI"), logged.messages());
+        }
+    }
+
+    @Test
     void shouldLogWhoRestores() throws Exception {
         long first = write("restored", "1\n");
         write("restored", "2\n");

@@ -164,6 +164,9 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
             ApiRequest request, PastState then, PastMoment moment, String path) throws IOException {
         String name = then.nameOf(path);
         request.path(Names.toText(name)); // it may have been private under that name
+        if (!name.equals(path)) {
+            request.logReading(name);
+        }
         WebResponse content = content(request, then.tree(), name);
         // A header cannot have every name of a file.
         return moment.warnings(name, any -> false).stream()
