@@ -106,6 +106,15 @@ class ControlServerIT {
     }
 
     @Test
+    void shouldNotReadARequestOfMoreThanAMebibyte() {
+        Request.Connect large = new Request.Connect(Map.of("node2", "x".repeat(2 << 20)));
+
+        assertThrows(IOException.class, () -> ControlClient.ask(mountPoint, large));
+
+        assertEquals(List.of(), received);
+    }
+
+    @Test
     void shouldAnswerWhileAnotherRequestHangs() throws IOException {
         assertThrows(
                 SocketTimeoutException.class,

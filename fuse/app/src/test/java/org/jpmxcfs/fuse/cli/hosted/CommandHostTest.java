@@ -107,6 +107,13 @@ class CommandHostTest {
     }
 
     @Test
+    void shouldReadNoArgumentsFromAFile() {
+        body = Example::report;
+
+        assertRefused("arguments in a file", "@file");
+    }
+
+    @Test
     void shouldRefuseACommandAboutAnotherNode() {
         body = Example::report;
         assertRefused("the data in /other", "--data-dir=/other");
