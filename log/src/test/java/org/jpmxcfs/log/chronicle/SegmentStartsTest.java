@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+import org.jpmxcfs.log.util.FileTree;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,15 @@ class SegmentStartsTest {
                             JournalDirectory.compressed(JournalDirectory.list(directory).get(4))));
             assertFalse(files.contains(segment));
         }
+    }
+
+    @Test
+    void shouldKeepTheFileForItsOwner() throws Exception {
+        write();
+
+        assertEquals(
+                FileTree.OWNER_FILE.value(),
+                Files.getPosixFilePermissions(directory.resolve(".starts")));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.jpmxcfs.log.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,5 +31,10 @@ class TreePathsTest {
     })
     void shouldKnowSecretsByTheirPaths(String path, boolean isSecret) {
         assertEquals(isSecret, TreePaths.isSecret(path));
+    }
+
+    @Test
+    void shouldDropEmptyComponentsThatWouldHideAPrivatePath() {
+        assertEquals("nodes/a/priv", TreePaths.normalized("/nodes//a/priv/"));
     }
 }

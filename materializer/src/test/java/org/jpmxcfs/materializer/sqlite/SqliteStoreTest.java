@@ -124,6 +124,17 @@ class SqliteStoreTest {
     }
 
     @Test
+    void shouldMakeAFilePrivateThatOthersCouldRead() throws IOException {
+        SqliteStore.open(file()).close();
+        Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r--r--"));
+
+        SqliteStore.open(file()).close();
+
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file())));
+    }
+
+    @Test
     void shouldMakeAPrivateFile() throws IOException {
         // when
         SqliteStore.open(file()).close();

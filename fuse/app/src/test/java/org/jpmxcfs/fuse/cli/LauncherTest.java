@@ -384,6 +384,17 @@ class LauncherTest {
     }
 
     @Test
+    void shouldLetOnlyItsOwnerReadTheCopyOfTheSettings() throws Exception {
+        Path settings = Files.writeString(dir.resolve("settings"), "PASSWORD=a\n");
+        Path copy = dir.resolve("copy");
+
+        launch("--copy-settings", settings.toString(), copy.toString());
+
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)));
+    }
+
+    @Test
     void shouldPassOverAJavaThatIsTooOld() throws Exception {
         // given
         java("echo this one is too old");

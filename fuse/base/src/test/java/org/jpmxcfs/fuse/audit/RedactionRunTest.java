@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.data.StoredNode;
@@ -12,6 +14,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.materializer.archive.WholeTree;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,24 @@ class RedactionRunTest {
             // then
             assertEquals(RedactionRun.Result.DONE, result);
             assertTrue(RemovedContent.isIn(contentInWholeTree(node)));
+        }
+    }
+
+    @Test
+    void shouldKeepWhatItsOwnSearchHasFoundPrivate() throws IOException {
+        try (StoredNode node = StoredNode.open(directory)) {
+            node.write(PATH, "a");
+            Redaction request = redactionOf(node.materializer.tree().find(PATH));
+            node.write(PATH, "b");
+            Redaction found = redactionOf(node.materializer.tree().find(PATH));
+            Path audit = Files.createDirectories(AuditChain.directoryIn(node.data().journal()));
+
+            new OwnRedactions(node.data(), (asked, data, progress) -> found)
+                    .of(request, ProgressListener.NONE);
+
+            try (DirectoryStream<Path> stored = Files.newDirectoryStream(audit, "redaction-*")) {
+                assertEquals(0100600, Files.getAttribute(stored.iterator().next(), "unix:mode"));
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.data;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -91,6 +93,27 @@ class JournalRepairTest {
             long lastSubstitute = lastSubstituteIn(member.journal());
             assertTrue(lastSubstitute >= damagedIndex);
             assertEquals(lastSubstitute, MarkFile.open(data.mark()).mark().index());
+        }
+    }
+
+    @Test
+    void shouldKeepARepairedSegmentPrivate() throws IOException {
+        try (StoredNode node = StoredNode.open(directory);
+                Retention retention = node.retention()) {
+            damageSegment(2);
+            node.data().markDamage();
+
+            retention.repairJournal();
+
+            assertTrue(lastSubstituteIn(node.journal) > 0);
+            try (Stream<Path> files = Files.walk(node.data().journal())) {
+                List<Path> segments =
+                        files.filter(file -> file.toString().endsWith(".cq4")).toList();
+                assertFalse(segments.isEmpty());
+                for (Path segment : segments) {
+                    assertEquals(0100600, Files.getAttribute(segment, "unix:mode"));
+                }
+            }
         }
     }
 

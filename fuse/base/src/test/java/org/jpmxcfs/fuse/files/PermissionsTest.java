@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,5 +56,12 @@ class PermissionsTest {
     void shouldClearAllWriteBitsWithoutQuorum(String path, String file, String directory) {
         assertEquals(file, Integer.toOctalString(Permissions.ofFile(path, false)));
         assertEquals(directory, Integer.toOctalString(Permissions.ofDirectory(path, false)));
+    }
+
+    @Test
+    void shouldAcceptOnlyTheModeOfAFileForChmodAndKeepTheIdReadOnly() {
+        assertEquals(0600, Permissions.settable("priv/f"));
+        assertEquals(0640, Permissions.settable("f"));
+        assertEquals(0440, Permissions.ofFile(ClusterIdFile.PATH, true));
     }
 }

@@ -185,7 +185,7 @@ final class Handover {
         return false;
     }
 
-    private static void write(Path to, byte[] passed) throws IOException {
+    static void write(Path to, byte[] passed) throws IOException {
         Files.createDirectories(to.getParent());
         DurableFiles.replace(to, passed, FileTree.OWNER_FILE);
     }

@@ -458,6 +458,19 @@ class TreeOperationsTest {
         assertEquals(List.of("wait", "read", "wait", "read"), steps);
     }
 
+    @ParameterizedTest
+    @CsvSource({"priv, 600", "public, 640"})
+    void shouldShowAFileWithTheModeOfItsPlace(String directory, String mode) {
+        Location file = Location.of(directory + "/file");
+        order.submit(new Mutation.MakeDirectory(Location.of(directory)), Author.UNKNOWN);
+        order.submit(new Mutation.Create(file), Author.UNKNOWN);
+        FileStatus status = new FileStatus();
+
+        assertEquals(0, operations.status(file, status));
+
+        assertEquals(mode, Integer.toOctalString(status.mode & 0777));
+    }
+
     @Test
     void shouldLetOthersBeServedWhileASlowFileIsComputed() {
         // given
