@@ -19,7 +19,9 @@ import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Found;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.UserException;
@@ -39,6 +41,7 @@ class RedactionSearchTest {
 
     private ChronicleJournal journal;
     private long millis = 1_800_000_000_000L;
+    private Author by = Author.UNKNOWN;
 
     @BeforeEach
     void open() throws IOException {
@@ -247,6 +250,16 @@ class RedactionSearchTest {
     }
 
     @Test
+    void shouldFindAnEditorsCopyThatHasOnlyOneOfTheLines() throws Exception {
+        replace(FILE, "a");
+        long index = replace(FILE, "a\nsecret\nother");
+        create(FILE + "~", "a\nsecret");
+        replace(FILE, "a");
+
+        assertEquals(List.of(FILE + "~"), search(index).holders());
+    }
+
+    @Test
     void shouldLeaveFilesWithACommonLineAlone() throws Exception {
         replace("nodes", "memory: 512\nsecret");
         long index = replace(FILE, "memory: 512\npassword");
@@ -341,6 +354,69 @@ class RedactionSearchTest {
     }
 
     @Test
+    void shouldRefuseATextThatWouldBeFoundEverywhere() throws UserException {
+        assertEquals(Set.of("abcd"), RedactionSearch.Sought.text("abcd").texts());
+        assertThrows(UserException.class, () -> RedactionSearch.Sought.text("abc"));
+    }
+
+    @Test
+    void shouldMaskARequestFromItsFirstValueThatIsNotHarmless() throws Exception {
+        by = request("update VM 100: -cores 2 -description my other hunter2");
+        create("other", "a");
+
+        assertEquals(List.of("update VM 100: -cores 2 -description "), keptBy(searchText()));
+    }
+
+    /** It may end with the beginning of the password. */
+    @Test
+    void shouldMaskTheRequestOfARemovedVersionIfItIsCutOff() throws Exception {
+        String start = "update VM 100: -description ";
+        by = request(start + "x".repeat(Limits.API_TEXT_BYTES_MAX - start.length() - 4) + "hunt");
+        replace(FILE, "hunter2");
+        by = Author.UNKNOWN;
+        replace(FILE, "a");
+
+        assertEquals(List.of(start), keptBy(searchText()));
+    }
+
+    /** The line may be stored in another form than the request had. */
+    @Test
+    void shouldMaskTheRequestOfARemovedVersionIfNoTextIsKnown() throws Exception {
+        replace(FILE, "a");
+        by = request("update VM 100: -description in another form");
+        long index = replace(FILE, "a\nsecret");
+        by = Author.UNKNOWN;
+        replace(FILE, "a");
+
+        assertEquals(List.of("update VM 100: -description "), keptBy(search(index)));
+    }
+
+    @Test
+    void shouldMaskAValueOfARemovedLineOnlyInRequestsOfThatTime() throws Exception {
+        // given
+        replace(FILE, "a");
+        by = request("update VM 100: -description hunter2");
+        create("long-before", "a");
+        millis += 3_600_000;
+        by = request("update VM 101: -description hunter2");
+        create("just-before", "a");
+        by = Author.UNKNOWN;
+        long index = replace(FILE, "a\n#hunter2");
+        replace(FILE, "a");
+
+        // then
+        assertEquals(List.of("update VM 101: -description "), keptBy(search(index)));
+    }
+
+    private static Author request(String text) {
+        return new Author(0, Author.NO_LOGIN, 900, "pvedaemon worke", "a@pve", text);
+    }
+
+    private static List<String> keptBy(Found found) {
+        return found.lines().stream().map(RedactionSearch.Line::kept).toList();
+    }
+
+    @Test
     void shouldRefuseANumberThatIsNoChangeOfTheFile() throws IOException {
         long own = replace(FILE, "first");
         long other = replace("other.cfg", "text");
@@ -381,7 +457,7 @@ class RedactionSearchTest {
 
     private long append(Mutation mutation) throws IOException {
         long index = journal.lastIndex() + 1;
-        journal.append(new Entry(index, 0, 0, 0, millis, mutation));
+        journal.append(new Entry(index, 0, 0, 0, millis, by, mutation));
         return index;
     }
 }
