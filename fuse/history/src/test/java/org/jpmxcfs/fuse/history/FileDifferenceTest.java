@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -144,6 +145,13 @@ class FileDifferenceTest {
         assertEquals(" last", lines.get(lines.size() - 1));
         assertEquals(200_002, replaced.lines().size());
         assertEquals("@@ -0,0 +1,100002 @@", created.unified().get(2));
+    }
+
+    @Test
+    void shouldBeSecretUnderEitherName() {
+        assertTrue(new FileDifference("priv/a", null, "b", null).isSecret());
+        assertTrue(new FileDifference("a", null, "b.key", null).isSecret());
+        assertFalse(new FileDifference("a", null, "b", null).isSecret());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.machine.KeptFiles;
 import org.jpmxcfs.log.util.UserException;
@@ -406,6 +408,21 @@ class ReferencesTest {
         Map<String, String> after = after(References.renamed(files, "b", "c"));
 
         assertEquals(applied.replace("\"b\"", "\"c\""), after.get("sdn/.running-config"));
+    }
+
+    @Test
+    void shouldShowNoSecretAmongTheLinesThatAreRemoved() throws IOException {
+        Files.writeString(tree.resolve("storage.cfg"), "nas: n\n\tnodes b\n\tpassword made-up\n");
+        Files.createDirectories(tree.resolve("priv"));
+        Files.writeString(tree.resolve("priv/authorized_keys"), "ssh-rsa made-up root@b\n");
+
+        String shown =
+                References.without(files, List.of("b")).stream()
+                        .map(edit -> edit.path() + edit.lines())
+                        .collect(Collectors.joining("\n"));
+
+        assertTrue(shown.contains("password **********") && shown.contains("priv/auth"), shown);
+        assertFalse(shown.contains("made-up"), shown);
     }
 
     @Test

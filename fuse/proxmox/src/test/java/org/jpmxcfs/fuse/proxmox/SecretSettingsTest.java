@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SecretSettingsTest {
@@ -122,5 +123,40 @@ class SecretSettingsTest {
                 "cipassword: " + SecretSettings.MASK + "\n",
                 Names.ofBytes(SecretSettings.masked(Names.toBytes("cipassword: made-up\n"))));
         assertEquals("512", SecretSettings.maskedValue("memory", "512"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pass",
+                "pwd",
+                "secret",
+                "token",
+                "key",
+                "psk",
+                "credential",
+                "header",
+                "authorization",
+                "community"
+            })
+    void shouldMaskASettingOrOptionWhoseNameContains(String word) {
+        String name = "my_" + word + "_2";
+
+        assertEquals(SecretSettings.MASK, SecretSettings.maskedValue(name, "made-up"));
+        assertEquals(
+                name + "=**********", SecretSettings.maskedValue("options", name + "=made-up"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "//anna:made-up@host              | //anna:**********@host",
+                "x password=\"made-up             | x password=\"**********",
+                "x //a:made,token=up@host more    | x //a:**********",
+            })
+    void shouldMaskAtTheEndsOfALineAndAllOfOverlappingSecrets(String line, String masked) {
+        assertEquals(masked, SecretSettings.masked(line));
     }
 }

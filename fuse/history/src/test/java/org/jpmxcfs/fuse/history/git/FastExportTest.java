@@ -198,6 +198,18 @@ class FastExportTest {
                         .strip());
     }
 
+    @Test
+    void shouldPutNoValueThatIsNotHarmlessIntoASubject() throws Exception {
+        add(60_000, EDITOR, write(ON_B, "args: -x hunter2\ncores: 2\nmemory: 512\nname: a\n"));
+        append(entries);
+
+        Path repository = repository("subjects");
+        take(repository, OptionalLong.empty(), name -> false);
+
+        String subject = git(repository, "log", "-1", "--format=%s", "main");
+        assertTrue(subject.contains("args") && !subject.contains("hunter2"), subject);
+    }
+
     /** The clock of another node is behind, so the first commit cannot wait for the rename. */
     @Test
     void shouldDeleteATemporaryFileThatWasCommittedTooEarly() throws Exception {
@@ -255,6 +267,18 @@ class FastExportTest {
                 git(repository, "log", "--format=%s", "main", "--", "storage.cfg"));
         assertEquals("dir: a\n", git(repository, "show", "main:storage.cfg"));
         assertEquals("cores: 2\nmemory: 512\nname: a\n", git(repository, "show", "main:" + ON_B));
+    }
+
+    @Test
+    void shouldKeepSecretFilesAndSettingsOutOfGit() throws IOException {
+        ExportScope scope = ExportScope.ofCheckout(List.of());
+
+        assertTrue(scope.excludes("priv/secret"));
+        assertTrue(scope.excludes("nodes/a/pve-ssl.key"));
+        assertFalse(scope.excludes(ON_A));
+        assertEquals(
+                "cipassword: **********\n",
+                Names.ofBytes(scope.exported(Names.toBytes("cipassword: a\n"))));
     }
 
     @Test

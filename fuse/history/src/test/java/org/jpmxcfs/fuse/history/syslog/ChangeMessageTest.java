@@ -139,6 +139,19 @@ class ChangeMessageTest {
     }
 
     @Test
+    void shouldQuoteNoValueThatIsNotHarmless(@TempDir Path data) throws IOException {
+        try (ClusterStory story = new ClusterStory(data)) {
+            String guest = ClusterStory.vm("node1", 103);
+            story.save(guest, "cores: 1\n");
+            story.later(ClusterStory.VIM).save(guest, "args: -x hunter2\ncores: 1\n");
+
+            String message = messagesOfNewest(story).get(0);
+
+            assertTrue(message.contains("args") && !message.contains("hunter2"), message);
+        }
+    }
+
+    @Test
     void shouldLeaveOutNoFileOfALargeChange(@TempDir Path data) throws IOException {
         try (ClusterStory story = new ClusterStory(data)) {
             story.by(story.task("alice@pve", "job 1"));

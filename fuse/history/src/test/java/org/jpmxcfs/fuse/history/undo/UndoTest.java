@@ -486,6 +486,16 @@ class UndoTest {
     }
 
     @Test
+    void shouldMaskSecretsInTheLinesOfAPreview() throws IOException {
+        long bad = bench.save(FILE, LINES + "password=made-up\n");
+
+        String preview = UndoReport.preview(bench.plan(undo -> undo.of(bad))).toString();
+
+        assertTrue(preview.contains("-password=**********"), preview);
+        assertFalse(preview.contains("made-up"), preview);
+    }
+
+    @Test
     void shouldSayThatTheOutcomeOfAWriteIsUnknownAfterEio() throws IOException {
         InvocationHandler failingWrites =
                 (proxy, method, arguments) -> {

@@ -2,8 +2,12 @@ package org.jpmxcfs.fuse.proxmox.objects;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -59,5 +63,26 @@ class DisclosureTest {
         assertEquals(
                 start + harmless.replace("*", SecretSettings.MASK),
                 Disclosure.HARMLESS.ofRequest(start + parameters));
+    }
+
+    @Test
+    void shouldMaskBothValuesOfAChangedSetting() {
+        ObjectKey key = new ObjectKey(ObjectKind.VM, "100");
+        SettingChange setting =
+                new SettingChange("cipassword", ValueForm.TEXT, Optional.of("a"), Optional.of("b"));
+        Optional<String> mask = Optional.of(SecretSettings.MASK);
+
+        assertEquals(
+                new ObjectChange(
+                        key, ObjectChange.Effect.CHANGED, List.of(setting.with(mask, mask))),
+                Disclosure.TAB.of(
+                        new ObjectChange(key, ObjectChange.Effect.CHANGED, List.of(setting))));
+    }
+
+    @Test
+    void shouldCountTheCharactersOfARequestBeforeItsMask() {
+        assertEquals("x -cores 1".length(), Disclosure.HARMLESS.shownLength("x -cores 1"));
+        assertEquals("x -args ".length(), Disclosure.HARMLESS.shownLength("x -args a"));
+        assertEquals(0, Disclosure.HARMLESS.shownLength(SecretSettings.MASK));
     }
 }

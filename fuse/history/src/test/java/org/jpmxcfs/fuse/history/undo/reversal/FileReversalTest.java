@@ -192,6 +192,13 @@ class FileReversalTest {
     }
 
     @Test
+    void shouldNameNoSecretInAConflict() {
+        assertEquals(
+                "notes was changed again in the same lines (password=**********)",
+                refusal("notes", "password=a|", "password=b|", "password=c|").getMessage());
+    }
+
+    @Test
     void shouldNameTheOwnerOfASecretThatWasChangedAgain() {
         assertEquals(
                 "the secret of a@pve in priv/shadow.cfg was changed again",
