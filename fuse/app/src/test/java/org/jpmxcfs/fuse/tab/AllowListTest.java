@@ -101,6 +101,13 @@ class AllowListTest {
         save("103", ClusterStory.vm("node1", 103), "cores: 2\n");
         save("firewall", FIREWALL, "[RULES]\nIN DROP\nIN ACCEPT\n");
 
+        save("left over", "firewall/105.fw", "[OPTIONS]\nenable: 1\n");
+        story.later(story.task("bob@pve", "qmcreate 105"))
+                .delete("firewall/105.fw")
+                .save(ClusterStory.vm("node1", 105), "cores: 1\n")
+                .save("firewall/105.fw", "[OPTIONS]\ndhcp: 1\n");
+        note("replaced");
+
         save("users", "user.cfg", "group:g:::\npool:p::::\n");
         save("group", "user.cfg", "group:g::a:\npool:p::::\n");
         save("pool", "user.cfg", "group:g::a:\npool:p:a:::\n");
@@ -226,6 +233,13 @@ class AllowListTest {
                 List.of(rest.object(), rest.user(), rest.client()));
         assertFalse(hidden.contains("bob@pve") || hidden.contains("192.0.2.9"), hidden);
         assertEquals(List.of(), rows(AUDITOR, "large", "192.0.2.9"));
+    }
+
+    @Test
+    void shouldNotNameAnEarlierGuestsSettingThatACreationHasRemoved() throws IOException {
+        String shown = rows(user("c@pve", "/vms/105=VM.Audit"), "replaced", "").toString();
+
+        assertTrue(shown.contains("dhcp") && !shown.contains("name=enable"), shown);
     }
 
     @Test

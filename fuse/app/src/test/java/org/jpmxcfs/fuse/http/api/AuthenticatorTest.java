@@ -48,6 +48,15 @@ class AuthenticatorTest {
     }
 
     @Test
+    void shouldActForTheUserWhoHasAskedForTheLink() {
+        codes.add(Secret.hash("code"), new Author(0, 4_711, 1, "jpmxcfs"));
+
+        Authenticator.Login login = authenticator.login(with("a", "b"), "code").orElseThrow();
+
+        assertEquals(4_711, login.session().caller().by().loginUid());
+    }
+
+    @Test
     void shouldKeepTheCookieFromScriptsOtherSitesAndPlainHttp() {
         String flags = "; Path=/; HttpOnly; SameSite=Strict";
 
@@ -60,9 +69,11 @@ class AuthenticatorTest {
     void shouldCountInvalidLinksAndTokensButNoEndedSessions() {
         WebRequest stranger = with("cookie", authenticator.noCookie());
 
+        for (int i = 0; i < FailedAttempts.FAILURES_MAX; i++) {
+            assertEquals(Optional.empty(), authenticator.admit(stranger));
+        }
         for (int i = 0; i < FailedAttempts.FAILURES_MAX / 2; i++) {
             assertFalse(authenticator.hasFailedOften(stranger));
-            assertEquals(Optional.empty(), authenticator.admit(stranger));
             assertEquals(Optional.empty(), authenticator.admit(with("authorization", "Bearer x")));
             assertEquals(Optional.empty(), authenticator.login(stranger, "old link"));
         }
