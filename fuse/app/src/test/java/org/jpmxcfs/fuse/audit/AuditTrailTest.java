@@ -228,7 +228,7 @@ class AuditTrailTest {
                 CommandRun.of("audit", "verify", "--json", "--known", old, dataDir.toString());
         // then
         assertEquals("", text.err());
-        assertTrue(text.out().contains("entry 0 is older than the journal"), text.out());
+        assertTrue(text.out().contains("entry 0 is older than the verified"), text.out());
         assertTrue(json.out().contains("\"knownTooOld\":[0]"), json.out());
     }
 
