@@ -158,6 +158,7 @@ class OpenPastTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotBeginAChangeOfTheEngineAgain() throws IOException {
         // given
         node.makeDirectory("priv");

@@ -71,6 +71,7 @@ class SameChangesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldDivideWhatOnlyUnknownAuthorsHadJoined() throws IOException {
         try (ClusterStory story = new ClusterStory(dir)) {
             story.save(FILES.get(0), "cores: 1\n").later(Author.UNKNOWN);

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.tree.ChecksumRestart;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class ClusterVerificationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotAnswerARequestThatARedactionHasFollowed(@TempDir Path dataDir)
             throws IOException {
         try (StoredNode node = StoredNode.open(dataDir)) {

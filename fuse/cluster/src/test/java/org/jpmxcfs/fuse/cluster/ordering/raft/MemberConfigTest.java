@@ -22,6 +22,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -169,6 +170,7 @@ class MemberConfigTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldPassThirtyTwoVotersOnlyWhenAllMembersSupportThat() throws Exception {
         followFileWith(32);
         assertEquals(32, configured.size());
