@@ -36,6 +36,9 @@ class QueueFormatTest {
     private static final int ENTRY_COUNT = 600;
     private static final Duration NEVER = Duration.ofHours(1);
 
+    /** Without an index, Chronicle scans the segment from its start for each step backward. */
+    private static final int BACKWARD_STEPS_MAX = 1_000;
+
     @TempDir private Path temp;
     private JournalConfig config;
     private List<Entry> entries;
@@ -160,20 +163,22 @@ class QueueFormatTest {
                                 .build();
                 ExcerptTailer forward = queue.createTailer();
                 ExcerptTailer backward = queue.createTailer()) {
-            assertEquals(indexes, read(forward));
+            assertEquals(indexes, read(forward, Integer.MAX_VALUE));
             assertEquals(
                     indexes.size() - 1,
                     JournalDirectory.ROLL_CYCLE.toSequenceNumber(queue.lastIndex()));
             Collections.reverse(indexes);
-            assertEquals(indexes, read(backward.direction(TailerDirection.BACKWARD).toEnd()));
+            assertEquals(
+                    indexes.stream().limit(BACKWARD_STEPS_MAX).toList(),
+                    read(backward.direction(TailerDirection.BACKWARD).toEnd(), BACKWARD_STEPS_MAX));
         }
     }
 
-    private static List<Long> read(ExcerptTailer tailer) {
+    private static List<Long> read(ExcerptTailer tailer, int countMax) {
         List<Long> indexes = new ArrayList<>();
         Bytes<ByteBuffer> document = Bytes.elasticByteBuffer(RecordCodec.RECORD_BYTES_MAX);
         try {
-            while (tailer.readBytes(document.clear())) {
+            while (indexes.size() < countMax && tailer.readBytes(document.clear())) {
                 indexes.add(
                         RecordCodec.index(
                                 document.underlyingObject().order(ByteOrder.LITTLE_ENDIAN)));
