@@ -399,7 +399,9 @@ final class TreeInference {
             for (Attributes row : before.entries()) {
                 String path = before.pathOf(row.inode());
                 // A transfer drops by inode, and the gap may have given a temporary file its name.
-                boolean isDropped = droppedInodes.contains(row.inode()) && !isTemporary(row.name());
+                boolean isDropped =
+                        droppedInodes.contains(row.inode())
+                                && !AtomicWrites.isTemporary(row.name());
                 boolean isUsed = isDropped || byInode.containsKey(row.inode());
                 if (isUsed && anchor.get(row.inode()) == null && !oldByPath.containsKey(path)) {
                     put(path, guess(row));
@@ -528,7 +530,7 @@ final class TreeInference {
                 size = Math.max(size, similar == null ? 0 : similar.size());
                 int writtenEnd = Math.max(named.writtenEnd, opened.writtenEnd);
                 // The file may have been longer than what overwrites it, so a placeholder remains.
-                boolean mayHaveTail = !onlyGrows && !isTemporary(name);
+                boolean mayHaveTail = !onlyGrows && !AtomicWrites.isTemporary(name);
                 if (size == writtenEnd + 1 || (mayHaveTail && size <= writtenEnd)) {
                     size = Math.min(writtenEnd + PLACEHOLDER_BYTES_MIN, Limits.FILE_BYTES_MAX);
                 }
@@ -543,10 +545,6 @@ final class TreeInference {
                     name,
                     size);
         }
-    }
-
-    private static boolean isTemporary(String name) {
-        return !AtomicWrites.targetOf(name).equals(name);
     }
 
     private static boolean isLock(String path) {
