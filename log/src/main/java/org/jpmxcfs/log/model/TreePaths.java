@@ -35,6 +35,11 @@ public final class TreePaths {
         return node >= 0 && hasPrivateAt(path, node + 1);
     }
 
+    /** Whether a path is another path, or below it. Every path is within the root, {@code ""}. */
+    public static boolean isWithin(String path, String ancestor) {
+        return ancestor.isEmpty() || path.equals(ancestor) || path.startsWith(ancestor + '/');
+    }
+
     /** A path without empty components, and so without slashes at its ends. */
     public static String normalized(String path) {
         return Stream.of(path.split("/"))

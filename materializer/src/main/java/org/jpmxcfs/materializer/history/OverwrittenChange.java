@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.OpenTransfer;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -64,7 +65,7 @@ public record OverwrittenChange(String path, Optional<Attributes> changed) {
 
     /** Whether it was made at this path or below it. */
     public boolean isIn(String other) {
-        return other.isEmpty() || path.equals(other) || path.startsWith(other + "/");
+        return TreePaths.isWithin(path, other);
     }
 
     private static final class Search {

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.Timeline;
 
 /**
@@ -122,7 +123,7 @@ public final class PastMoment {
     private static String changes(UnrecordedPeriod period, String path, Predicate<String> maySee) {
         List<String> changed =
                 period.changedPaths().stream()
-                        .filter(one -> path.isEmpty() || (one + "/").startsWith(path + "/"))
+                        .filter(one -> TreePaths.isWithin(one, path))
                         .filter(maySee)
                         .toList();
         if (changed.isEmpty()) {

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.LogLineJson;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.http.EventStream;
 import org.jpmxcfs.fuse.http.WebResponse;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
@@ -109,7 +110,7 @@ final class Feed implements AutoCloseable {
     WebResponse watch(
             ApiRequest request, String path, Predicate<String> files, OptionalLong since) {
         long last = since.orElseGet(context::appliedIndex);
-        Predicate<String> isWithin = file -> path.isEmpty() || (file + '/').startsWith(path + '/');
+        Predicate<String> isWithin = file -> TreePaths.isWithin(file, path);
         Selection wanted = new Selection(by -> true, isWithin.and(files));
         Watcher watcher = new Watcher(request, wanted, last, context.log().apply(LINES));
         return WebResponse.events(stream -> add(watcher, stream));

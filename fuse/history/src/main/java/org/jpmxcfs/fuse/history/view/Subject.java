@@ -6,6 +6,7 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.NotThereException;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.PastFiles;
 import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -34,7 +35,7 @@ public sealed interface Subject {
 
         @Override
         public boolean includes(String file) {
-            return path.isEmpty() || (file + "/").startsWith(path + "/");
+            return TreePaths.isWithin(file, path);
         }
 
         @Override

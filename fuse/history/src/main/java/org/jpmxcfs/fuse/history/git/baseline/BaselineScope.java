@@ -10,6 +10,7 @@ import org.jpmxcfs.fuse.history.PathGlob;
 import org.jpmxcfs.fuse.history.git.GitCheckout;
 import org.jpmxcfs.fuse.history.git.GitStream;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 
 /**
@@ -52,15 +53,11 @@ record BaselineScope(List<String> named, List<PathGlob> excluded) {
     }
 
     boolean isWithinNamed(String path) {
-        return named.isEmpty() || named.stream().anyMatch(name -> isWithin(name, path));
+        return named.isEmpty() || named.stream().anyMatch(name -> TreePaths.isWithin(path, name));
     }
 
     private static boolean includes(String name, String path) {
-        return isWithin(name, path)
+        return TreePaths.isWithin(path, name)
                 && (!ProtectedPaths.isOfGuests(path) || ProtectedPaths.isOfGuests(name));
-    }
-
-    private static boolean isWithin(String name, String path) {
-        return name.isEmpty() || path.equals(name) || path.startsWith(name + '/');
     }
 }
