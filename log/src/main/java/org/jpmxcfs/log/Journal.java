@@ -1,5 +1,6 @@
 package org.jpmxcfs.log;
 
+import java.util.List;
 import org.jpmxcfs.log.model.Entry;
 
 /**
@@ -19,6 +20,21 @@ public interface Journal extends EntrySource, AutoCloseable {
      * {@link #sync} covers it. After {@code FULL}, nothing was written.
      */
     void append(Entry entry) throws JournalException;
+
+    /**
+     * Adds the first of these entries, and as many of the others as the same write can take. A disk
+     * that delays each write, as a throttled pool of ZFS does, then delays them only once. After
+     * {@code FULL}, none of them was written.
+     *
+     * @param entries at least one, with consecutive indexes
+     * @param committedIndex may be {@linkplain #saveCommitted saved} by the same write, if that
+     *     takes all entries; 0 for none
+     * @return the number of entries that were added; the caller passes the others again
+     */
+    default int appendBatch(List<Entry> entries, long committedIndex) throws JournalException {
+        append(entries.get(0));
+        return 1;
+    }
 
     /**
      * Returns when every entry up to {@code index} is on stable storage. Callers that wait at the
