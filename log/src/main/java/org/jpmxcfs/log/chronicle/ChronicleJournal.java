@@ -36,7 +36,8 @@ import org.jpmxcfs.log.util.Polling;
 /**
  * The journal on Chronicle Queue. One thread at a time may append, save a ballot or a commit index,
  * truncate or restart. All other methods may be called from any thread, also those that drop or
- * compress segments.
+ * compress segments. {@link #close} waits for a change or sync that is under way, and later ones
+ * fail.
  */
 public final class ChronicleJournal implements Journal {
     /** A segment from further in the future was begun while the clock was wrong. */
@@ -62,6 +63,7 @@ public final class ChronicleJournal implements Journal {
     private final SegmentWriter writer;
     private final RecordCodec codec = new RecordCodec();
     private final ByteBuffer frame; // where a record is encoded before it is appended
+    private final Object writing = new Object(); // held by each change and by close
     private final GroupSync sync;
     private final SegmentStore segments;
     private volatile BooleanSupplier isDiskQuick = () -> true;
@@ -285,8 +287,10 @@ public final class ChronicleJournal implements Journal {
             throw new IllegalArgumentException(
                     "entry " + entry.index() + " cannot follow entry " + lastIndex);
         }
-        appendRecord(() -> codec.encodeEntry(entry, frame));
-        lastIndex = entry.index();
+        synchronized (writing) {
+            appendRecord(() -> codec.encodeEntry(entry, frame));
+            lastIndex = entry.index();
+        }
         sync.appended(lastIndex);
     }
 
@@ -297,9 +301,11 @@ public final class ChronicleJournal implements Journal {
 
     @Override
     public void saveBallot(Ballot newBallot) throws JournalException {
-        appendRecord(() -> codec.encodeBallot(newBallot, lastIndex, frame));
-        sync.syncRecords();
-        ballot = newBallot;
+        synchronized (writing) {
+            appendRecord(() -> codec.encodeBallot(newBallot, lastIndex, frame));
+            sync.syncRecords();
+            ballot = newBallot;
+        }
     }
 
     @Override
@@ -309,8 +315,10 @@ public final class ChronicleJournal implements Journal {
 
     @Override
     public void saveCommitted(long index) throws JournalException {
-        appendRecord(() -> codec.encodeCommitted(index, lastIndex, frame));
-        committedIndex = index;
+        synchronized (writing) {
+            appendRecord(() -> codec.encodeCommitted(index, lastIndex, frame));
+            committedIndex = index;
+        }
     }
 
     /**
@@ -338,7 +346,7 @@ public final class ChronicleJournal implements Journal {
     }
 
     private void appendOrMakeSpace(IntSupplier encoder) throws JournalException {
-        writer.requireNoFailure();
+        writer.requireUsable();
         awaitFiles();
         if (checkedBytes != writer.allocatedBytes()) {
             checkedBytes = writer.allocatedBytes();
@@ -520,18 +528,24 @@ public final class ChronicleJournal implements Journal {
             throw new IllegalArgumentException(
                     "cannot truncate from " + index + ", the last entry is " + lastIndex);
         }
-        writer.requireNoFailure();
+        writer.requireUsable();
         Invariants.check(
                 index > committedIndex, "truncated from %d, final up to %d", index, committedIndex);
         if (index <= lastIndex) {
-            beginSegment(index, false);
+            changeSegment(index, false);
         }
     }
 
     @Override
     public void restartAt(long nextIndex) throws JournalException {
-        writer.requireNoFailure();
-        beginSegment(nextIndex, true);
+        changeSegment(nextIndex, true);
+    }
+
+    private void changeSegment(long firstIndex, boolean isRestart) throws JournalException {
+        synchronized (writing) {
+            writer.requireUsable();
+            beginSegment(firstIndex, isRestart);
+        }
     }
 
     /** Number of the segment that began with the last restart; 0 if there is none any more. */
@@ -551,14 +565,14 @@ public final class ChronicleJournal implements Journal {
 
     @Override
     public void clearDoubt() throws JournalException {
-        writer.requireNoFailure();
+        writer.requireUsable();
         SegmentStart.Boot before = boot;
         if (before.doubt() == Doubt.NONE) {
             return;
         }
         boot = new SegmentStart.Boot(before.id(), Doubt.NONE);
         try {
-            continueInNewSegment();
+            changeSegment(lastIndex + 1, false);
         } catch (JournalException e) {
             boot = before;
             throw e;
@@ -567,7 +581,7 @@ public final class ChronicleJournal implements Journal {
 
     @Override
     public void dropBefore(long index) throws JournalException {
-        writer.requireNoFailure();
+        writer.requireUsable();
         segments.dropBefore(index);
     }
 
@@ -576,7 +590,7 @@ public final class ChronicleJournal implements Journal {
      * frees the space of segments that they have open. Those readers fail.
      */
     public void discardBefore(long index) throws JournalException {
-        writer.requireNoFailure();
+        writer.requireUsable();
         segments.discardBefore(index);
     }
 
@@ -591,7 +605,7 @@ public final class ChronicleJournal implements Journal {
      * false ends the work, and the next call begins again.
      */
     public boolean compressNext(LongPredicate pace) throws JournalException {
-        writer.requireNoFailure();
+        writer.requireUsable();
         return segments.compressNext(pace);
     }
 
@@ -607,7 +621,7 @@ public final class ChronicleJournal implements Journal {
      */
     public boolean rewrite(long sinceMillis, UnaryOperator<Entry> edit, LongPredicate pace)
             throws JournalException {
-        writer.requireNoFailure();
+        writer.requireUsable();
         return segments.rewrite(sinceMillis, edit, pace);
     }
 
@@ -726,10 +740,15 @@ public final class ChronicleJournal implements Journal {
     /** Syncs, records that the journal was closed, and closes it. Open readers fail afterwards. */
     @Override
     public void close() throws JournalException {
-        if (isClosed) {
-            return;
+        synchronized (writing) {
+            if (!isClosed) {
+                isClosed = true;
+                closeFiles();
+            }
         }
-        isClosed = true;
+    }
+
+    private void closeFiles() throws JournalException {
         try {
             sync.task.stop();
             if (writer.file() != null && writer.failure().isEmpty()) {
@@ -738,9 +757,12 @@ public final class ChronicleJournal implements Journal {
             }
         } finally {
             try (lock) {
-                writer.close();
+                sync.exclusively(
+                        () -> {
+                            writer.close();
+                            return null;
+                        });
             }
         }
-        writer.requireNoFailure();
     }
 }

@@ -100,7 +100,7 @@ final class GroupSync {
         }
         lock.lock();
         try {
-            writer.requireNoFailure();
+            writer.requireUsable();
             if (Math.min(index, lastIndex.getAsLong()) > syncedIndex) { // it may be truncated
                 force();
             }
@@ -113,7 +113,7 @@ final class GroupSync {
     void syncRecords() throws JournalException {
         lock.lock();
         try {
-            writer.requireNoFailure();
+            writer.requireUsable();
             force();
         } finally {
             lock.unlock();

@@ -73,6 +73,7 @@ final class SegmentWriter {
     private long allocatedBytes; // for all segments since the journal was opened
     private volatile SegmentFile file; // null while no segment is open
     private volatile String failure; // null while there is none
+    private volatile boolean isClosed;
 
     // Read by a sync after the index of the last entry, which is written after it.
     private long position;
@@ -132,7 +133,15 @@ final class SegmentWriter {
         return SystemError.isDiskFull(cause) ? IoErrors.full(directory, cause) : fail(doing, cause);
     }
 
-    void requireNoFailure() throws JournalException {
+    /** A thread that a stop has not waited for must not touch the freed buffer and files. */
+    void requireUsable() throws JournalException {
+        requireNoFailure();
+        if (isClosed) {
+            throw new JournalException(Reason.FAILED, "the journal " + directory + " is closed");
+        }
+    }
+
+    private void requireNoFailure() throws JournalException {
         String failed = failure;
         if (failed != null) {
             throw new JournalException(Reason.FAILED, failed);
@@ -282,7 +291,7 @@ final class SegmentWriter {
     }
 
     void preparePages() {
-        if (!isPlain && !hasLeftAppender && file != null) {
+        if (!isPlain && !hasLeftAppender && !isClosed && file != null) {
             long startNanos = System.nanoTime();
             pages.prepare(position, positionAddress, file.allocatedTo());
             checkStall(startNanos);
@@ -381,7 +390,9 @@ final class SegmentWriter {
         }
     }
 
+    /** Throws the failure of the storage, also an earlier one. */
     void close() throws JournalException {
+        isClosed = true;
         try {
             closeQueue();
             frameBytes.releaseLast();
@@ -395,5 +406,6 @@ final class SegmentWriter {
                 throw fail("closing", e);
             }
         }
+        requireNoFailure();
     }
 }

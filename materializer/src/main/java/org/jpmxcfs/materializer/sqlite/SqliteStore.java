@@ -204,6 +204,9 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     }
 
     private void write(Writing work) throws StoreException {
+        if (closed) { // a new writer would leave a log beside the file that pmxcfs may have by now
+            throw new StoreException(Reason.FAILED, file + " is closed");
+        }
         try {
             work.run();
         } catch (SQLException e) {

@@ -50,7 +50,6 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     private static final long STOPPING_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private static final long TRANSFER_SECONDS_MAX = 2;
-    private static final long STOP_SECONDS_MAX = 5;
     private static final String STALLED =
             "the thread that replicates the cluster's changes is not making progress: the machine is short of processor time (see 'uptime'), or the disk of the data directory hangs (see 'dmesg')";
     private static final String DISK_HANGS =
@@ -116,11 +115,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * write that is under way, unless the thread is interrupted.
      */
     public void halt() {
-        halt(Long.MAX_VALUE);
-    }
-
-    private void halt(long secondsMax) {
-        await(done -> loop.stop().thenAccept(done::complete), secondsMax);
+        await(done -> loop.stop().thenAccept(done::complete), Long.MAX_VALUE);
         loop.closeStorage();
     }
 
@@ -135,12 +130,12 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         quorum.prepareStop();
     }
 
-    /** Takes no more mutations, answers all callers, and stops within some seconds. */
+    /** Takes no more mutations, answers all callers, and stops as {@link #halt} does. */
     @Override
     public void close() {
         if (!closed) {
             closed = true;
-            halt(STOP_SECONDS_MAX);
+            halt();
             quorum.close();
         }
     }

@@ -493,12 +493,15 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         journal.dropBefore(Math.min(mark.index(), droppableIndex.getAsLong()) + 1);
     }
 
-    /** Waits for work under way, for a bounded time, and deletes the snapshots. Any thread. */
+    /**
+     * Waits for the work that changes what is stored, and deletes the snapshots. No thread is
+     * interrupted that may use the journal's file, because that would close the file. Any thread.
+     */
     void close() {
-        DaemonThreads.stop(writeThread);
+        syncThread.shutdown(); // closing the journal waits for a sync
+        DaemonThreads.drain(writeThread, Long.MAX_VALUE);
+        DaemonThreads.drain(worker, Long.MAX_VALUE);
         DaemonThreads.stop(readThread);
-        DaemonThreads.stop(worker);
-        DaemonThreads.stop(syncThread);
         snapshots.clear();
     }
 }

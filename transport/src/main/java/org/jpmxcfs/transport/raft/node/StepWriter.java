@@ -51,9 +51,16 @@ final class StepWriter {
         schedule();
     }
 
-    /** Takes no further writes; the result completes when the present ones have ended. */
+    /**
+     * Drops the steps that have not begun, since nothing was promised for them. The result
+     * completes when the write that is under way has ended.
+     */
     CompletableFuture<Void> end() {
         isEnding = true;
+        if (!waiting.isEmpty()) {
+            waiting.clear();
+            committedIndex = 0; // it may cover their entries, or entries that they would replace
+        }
         if (!isBusy) {
             ended.complete(null);
         }

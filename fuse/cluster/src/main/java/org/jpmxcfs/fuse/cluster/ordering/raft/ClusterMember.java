@@ -246,7 +246,7 @@ public final class ClusterMember extends ClusterOrdering {
                 && 2 * failed < others.size() + 1;
     }
 
-    /** Hands leadership over where possible, then stops; within some seconds. */
+    /** Hands leadership over where possible, then stops; waits for a write that is under way. */
     @Override
     public void close() {
         materializer.tree().listeners().remove(config);
