@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import net.openhft.chronicle.core.Jvm;
@@ -283,15 +283,47 @@ public final class ChronicleJournal implements Journal {
 
     @Override
     public void append(Entry entry) throws JournalException {
-        if (entry.index() != lastIndex + 1) {
-            throw new IllegalArgumentException(
-                    "entry " + entry.index() + " cannot follow entry " + lastIndex);
-        }
+        requireIndex(entry, lastIndex + 1);
         synchronized (writing) {
-            appendRecord(() -> codec.encodeEntry(entry, frame));
+            appendRecords(record -> codec.encodeEntry(entry, frame), 1);
             lastIndex = entry.index();
         }
-        sync.appended(lastIndex);
+        sync.appended(lastIndex, 1);
+    }
+
+    /** {@inheritDoc} Chronicle's appender takes one entry at a time, as it makes no calls. */
+    @Override
+    public int appendBatch(List<Entry> entries, long newCommittedIndex) throws JournalException {
+        long firstIndex = lastIndex + 1;
+        int count = entries.size();
+        IntUnaryOperator encoder =
+                record -> {
+                    if (record == count) {
+                        return codec.encodeCommitted(
+                                newCommittedIndex, firstIndex + count - 1, frame);
+                    }
+                    requireIndex(entries.get(record), firstIndex + record);
+                    return codec.encodeEntry(entries.get(record), frame);
+                };
+        int added;
+        synchronized (writing) {
+            int written =
+                    appendRecords(encoder, newCommittedIndex > committedIndex ? count + 1 : count);
+            added = Math.min(written, count);
+            lastIndex = firstIndex + added - 1;
+            if (written > count) {
+                committedIndex = newCommittedIndex;
+            }
+        }
+        sync.appended(lastIndex, added);
+        return added;
+    }
+
+    private static void requireIndex(Entry entry, long index) {
+        if (entry.index() != index) {
+            throw new IllegalArgumentException(
+                    "entry " + entry.index() + " cannot follow entry " + (index - 1));
+        }
     }
 
     @Override
@@ -302,7 +334,7 @@ public final class ChronicleJournal implements Journal {
     @Override
     public void saveBallot(Ballot newBallot) throws JournalException {
         synchronized (writing) {
-            appendRecord(() -> codec.encodeBallot(newBallot, lastIndex, frame));
+            appendRecords(record -> codec.encodeBallot(newBallot, lastIndex, frame), 1);
             sync.syncRecords();
             ballot = newBallot;
         }
@@ -316,7 +348,7 @@ public final class ChronicleJournal implements Journal {
     @Override
     public void saveCommitted(long index) throws JournalException {
         synchronized (writing) {
-            appendRecord(() -> codec.encodeCommitted(index, lastIndex, frame));
+            appendRecords(record -> codec.encodeCommitted(index, lastIndex, frame), 1);
             committedIndex = index;
         }
     }
@@ -329,11 +361,11 @@ public final class ChronicleJournal implements Journal {
         spaceCheck = check;
     }
 
-    /** Appends the record that {@code encoder} puts into the frame; it returns the length. */
-    private void appendRecord(IntSupplier encoder) throws JournalException {
+    /** See {@link SegmentWriter#append}. */
+    private int appendRecords(IntUnaryOperator encoder, int count) throws JournalException {
         appendingSinceNanos = System.nanoTime();
         try {
-            appendOrMakeSpace(encoder);
+            return appendOrMakeSpace(encoder, count);
         } finally {
             appendingSinceNanos = 0;
         }
@@ -345,7 +377,7 @@ public final class ChronicleJournal implements Journal {
         return sinceNanos == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
     }
 
-    private void appendOrMakeSpace(IntSupplier encoder) throws JournalException {
+    private int appendOrMakeSpace(IntUnaryOperator encoder, int count) throws JournalException {
         writer.requireUsable();
         awaitFiles();
         if (checkedBytes != writer.allocatedBytes()) {
@@ -355,13 +387,14 @@ public final class ChronicleJournal implements Journal {
         for (int retries = 0; ; retries++) {
             try {
                 prepare();
-                writer.append(encoder.getAsInt());
-                return;
+                // A segment that has reached its size may wait for a quick disk until twice that.
+                long size = config.segmentBytes();
+                return writer.append(encoder, count, writer.position() < size ? size : 2 * size);
             } catch (JournalException e) {
                 if (e.reason() != Reason.FULL || isSuspended || retries == FULL_DISK_RETRIES) {
                     throw e;
                 }
-                refusedBytes = encoder.getAsInt();
+                refusedBytes = encoder.applyAsInt(0);
                 spaceCheck.run();
                 refusedBytes = 0;
             }

@@ -158,9 +158,9 @@ final class GroupSync {
 
     // --- the background thread ------------------------------------------------------------------
 
-    /** Must be called after each append. */
-    void appended(long index) {
-        if (unsyncedSinceNanos == 0 || index - 1 == syncedIndex) {
+    /** Must be called after each append, with its last entry and the number of its entries. */
+    void appended(long index, long count) {
+        if (unsyncedSinceNanos == 0 || index - count == syncedIndex) {
             unsyncedSinceNanos = System.nanoTime();
         }
         if (isAsleep) {

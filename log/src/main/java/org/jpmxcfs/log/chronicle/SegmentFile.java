@@ -57,16 +57,18 @@ final class SegmentFile {
 
     private Path path;
     private final FileChannel channel;
-    private PlainAppender plain; // null if Chronicle writes the file
+    private final boolean isPlain;
+    private PlainAppender calls; // opened with the file, whose name may be deleted later
     private long address; // mapped for syncs; 0 for a plain file, or without such a call
     private volatile long allocatedTo;
     private volatile long syncedTo;
     private volatile boolean isCopied;
-    private FileIdentity identity; // of the file that has the name
+    private volatile FileIdentity identity; // of the file that has the name
     private long copiedTo; // end of the copy that has the name
 
-    private SegmentFile(Path path, FileChannel channel) {
+    private SegmentFile(Path path, FileChannel channel, boolean isPlain) {
         this.path = path;
+        this.isPlain = isPlain;
         this.channel = channel;
         this.identity = FileIdentity.of(path);
     }
@@ -74,8 +76,9 @@ final class SegmentFile {
     // --- disk space -----------------------------------------------------------------------------
 
     static SegmentFile create(Path path, long bytes) throws IOException {
-        SegmentFile file = createEmpty(path);
+        SegmentFile file = createEmpty(path, false);
         try {
+            file.calls = new PlainAppender(path, true);
             file.allocate(0, bytes, AHEAD_BYTES);
             return file;
         } catch (IOException e) {
@@ -84,12 +87,13 @@ final class SegmentFile {
         }
     }
 
-    /** Creates a file that is written by {@link #append}, with its first record. */
+    /** Creates a file that is written only by {@link #calls}, with its first record. */
     static SegmentFile createPlain(Path path, ByteBuffer record, int length) throws IOException {
-        SegmentFile file = createEmpty(path);
+        SegmentFile file = createEmpty(path, true);
         try {
-            file.plain = new PlainAppender(path, JournalDirectory.ROLL_CYCLE);
-            file.append(record, length);
+            file.calls = new PlainAppender(path, JournalDirectory.ROLL_CYCLE);
+            file.calls.add(record, length);
+            file.flush();
             return file;
         } catch (IOException e) {
             file.discard();
@@ -97,9 +101,9 @@ final class SegmentFile {
         }
     }
 
-    private static SegmentFile createEmpty(Path path) throws IOException {
+    private static SegmentFile createEmpty(Path path, boolean isPlain) throws IOException {
         Files.deleteIfExists(path); // a full disk may have refused that to an earlier attempt
-        return new SegmentFile(path, JournalDirectory.open(path, CREATE_NEW, READ, WRITE));
+        return new SegmentFile(path, JournalDirectory.open(path, CREATE_NEW, READ, WRITE), isPlain);
     }
 
     long allocatedTo() {
@@ -188,46 +192,19 @@ final class SegmentFile {
     /** Whether nothing follows the record that ends here, in allocated space. */
     boolean isUnusedAfter(long end) throws IOException {
         ByteBuffer word = ByteBuffer.allocate(Integer.BYTES);
-        return channel.read(word, wholeWords(end)) == Integer.BYTES && word.getInt(0) == 0;
+        return channel.read(word, (end + 3) & ~3L) == Integer.BYTES && word.getInt(0) == 0;
     }
 
-    /**
-     * Writes a record into that space, and returns its end. As in Chronicle's appender, the length
-     * is written last and completes the record.
-     */
-    long writeRecord(ByteBuffer record, int length, long previousEnd) throws IOException {
-        long start = wholeWords(previousEnd);
-        write(record.duplicate().clear().limit(length), start + Integer.BYTES);
-        writeWord(length, start);
-        return start + Integer.BYTES + length;
+    /** Writes records by system calls; {@link #flush} writes those that were added. */
+    PlainAppender calls() {
+        return calls;
     }
 
-    /** Writes the closing mark after the last of those records. */
-    void writeEnd(long end) throws IOException {
-        writeWord(SegmentScan.CLOSE, wholeWords(end));
-    }
-
-    private static long wholeWords(long bytes) {
-        return (bytes + Integer.BYTES - 1) & -Integer.BYTES;
-    }
-
-    private void writeWord(int word, long offset) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        write(bytes.putInt(0, word), offset);
-    }
-
-    /**
-     * Appends a record to a plain file, and returns its end. After a failure there is no record.
-     */
-    long append(ByteBuffer record, int length) throws IOException {
-        plain.append(record, length);
-        allocatedTo = plain.position();
-        return allocatedTo;
-    }
-
-    /** Appends the closing mark to a plain file. */
-    void appendEnd() throws IOException {
-        plain.appendEnd();
+    /** Writes the added records, and returns their end. After a failure there is none of them. */
+    long flush() throws IOException {
+        calls.flush();
+        allocatedTo = Math.max(allocatedTo, calls.position());
+        return calls.position();
     }
 
     /**
@@ -236,7 +213,7 @@ final class SegmentFile {
     void link(Path directory, long position) throws IOException {
         channel.force(false);
         try (Descriptor file = new Descriptor(path)) {
-            address = plain == null ? file.map() : 0;
+            address = isPlain ? 0 : file.map();
         } catch (PosixRuntimeException | UnsatisfiedLinkError unsupported) {
             address = 0;
         }
@@ -341,8 +318,8 @@ final class SegmentFile {
     /** Frees the space behind {@code end} and closes the file. */
     void close(long end) throws IOException {
         try (channel) {
-            if (plain != null) {
-                plain.close();
+            if (calls != null) {
+                calls.close();
             }
             if (address != 0) {
                 PosixAPI.posix().munmap(address, MAPPED_BYTES);

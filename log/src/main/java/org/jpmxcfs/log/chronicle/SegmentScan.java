@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 
 /**
  * Walks the documents of a queue file with plain reads, trusting nothing in it: Chronicle itself
@@ -28,7 +29,7 @@ final class SegmentScan implements AutoCloseable {
         CLOSED,
         /** At unused space, with nothing after it. */
         OPEN,
-        /** In a document that was being written, with nothing after it. */
+        /** In a write that was not finished, with nothing after it. */
         TORN,
         /** At a record that is not intact. */
         BROKEN,
@@ -290,9 +291,11 @@ final class SegmentScan implements AutoCloseable {
         long newestIndexAfter = newestIndexAfter(offset + WORD_BYTES + skipped);
         if (newestIndexAfter != Long.MIN_VALUE) {
             long end = offset;
-            boolean isWritten = next() != null; // meanwhile, by a writer that is active
-            return isWritten
-                    ? new Found(End.OPEN, end, Long.MIN_VALUE)
+            if (next() != null) { // written meanwhile, by a writer that is active
+                return new Found(End.OPEN, end, Long.MIN_VALUE);
+            }
+            return load(offset, WORD_BYTES) && wordAt(offset) == PlainAppender.UNFINISHED
+                    ? new Found(End.TORN, end, Long.MIN_VALUE)
                     : new Found(End.HOLE, end, newestIndexAfter);
         }
         End end = word == CLOSE ? End.CLOSED : word == 0 ? End.OPEN : End.TORN;

@@ -9,12 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalException.Reason;
+import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FailureText;
 import org.slf4j.Logger;
@@ -43,6 +45,9 @@ final class SegmentWriter {
     /** Lets tests run the appender of ZFS and btrfs on any file system. */
     static final String PLAIN_PROPERTY = "jpmxcfs.journal.plain";
 
+    /** A write by system calls takes no further record once it has this size. */
+    private static final int BATCH_BYTES = 256 << 10;
+
     /** For Chronicle's data after each record: two index pages of 16 KiB, the closing mark. */
     private static final long SLACK_BYTES = 40 << 10;
 
@@ -69,7 +74,7 @@ final class SegmentWriter {
     private volatile long stallNanos = Long.MAX_VALUE; // an append that takes so long has stalled
     private volatile BooleanSupplier isDiskBusy = () -> false;
     private volatile boolean hasStalled; // in the newest segment
-    private volatile boolean hasLeftAppender; // in that segment; Chronicle's position is outdated
+    private volatile boolean usesCalls; // in that segment, to which Chronicle cannot return
     private long allocatedBytes; // for all segments since the journal was opened
     private volatile SegmentFile file; // null while no segment is open
     private volatile String failure; // null while there is none
@@ -82,6 +87,7 @@ final class SegmentWriter {
     SegmentWriter(Path directory, int cycle) {
         this.directory = directory;
         this.isPlain = Boolean.getBoolean(PLAIN_PROPERTY) || DiskSpace.isCopyOnWrite(directory);
+        this.usesCalls = isPlain;
         this.clock = new AtomicLong(JournalDirectory.timeOf(cycle));
         this.queueDirectory = directory.resolve(JournalDirectory.QUEUE);
         this.reserve = new DiskReserve(queueDirectory);
@@ -154,20 +160,32 @@ final class SegmentWriter {
 
     // --- appending ------------------------------------------------------------------------------
 
-    /** Appends the first bytes of the frame; {@code FULL} if there is no space for them. */
-    void append(int length) throws JournalException {
+    /**
+     * Appends the first of several records, and as many others as the same write can take. Returns
+     * their number. After {@code FULL}, none was written.
+     *
+     * @param encoder puts the record with this number into the frame, and returns its length
+     * @param limit position at which the write takes no further record
+     */
+    int append(IntUnaryOperator encoder, int count, long limit) throws JournalException {
         try {
             try {
-                append(length, SegmentFile.AHEAD_BYTES);
+                return append(encoder, count, limit, SegmentFile.AHEAD_BYTES);
             } catch (IOException e) {
-                if (failure != null || !SystemError.isDiskFull(e) || !reserve.release()) {
+                if (failure != null || !SystemError.isDiskFull(e)) {
+                    throw e;
+                }
+                if (count > 1) {
+                    return append(encoder, 1, limit); // one record may still fit
+                }
+                if (!reserve.release()) {
                     throw e;
                 }
                 LOG.warn(
                         "{}: the disk is full; the journal is now using its reserved space; free some disk space",
                         directory);
                 // All at once, before another program takes it.
-                append(length, DiskReserve.BYTES - RESERVE_LOSS_BYTES);
+                return append(encoder, 1, limit, DiskReserve.BYTES - RESERVE_LOSS_BYTES);
             }
         } catch (JournalException e) {
             throw e;
@@ -176,18 +194,57 @@ final class SegmentWriter {
         }
     }
 
-    private void append(int length, long aheadBytes) throws IOException {
+    private int append(IntUnaryOperator encoder, int count, long limit, long aheadBytes)
+            throws IOException {
+        leaveAppenderIfBusy();
+        if (!usesCalls) {
+            int length = encoder.applyAsInt(0);
+            allocate(length, aheadBytes);
+            appendMapped(length);
+            return 1;
+        }
+        PlainAppender calls = file.calls();
+        long bytesMax = Math.min(BATCH_BYTES, limit - position);
+        int added = 0;
+        try {
+            do {
+                calls.add(frame, encoder.applyAsInt(added++));
+            } while (added < count && calls.addedBytes() < bytesMax);
+            allocate(calls.addedBytes(), aheadBytes);
+            flush();
+        } finally {
+            calls.discardAdded();
+        }
+        return added;
+    }
+
+    private void leaveAppenderIfBusy() throws IOException {
+        // Now and then Chronicle puts a part of its index after the last record.
+        if (!usesCalls
+                && (hasStalled || isDiskBusy.getAsBoolean())
+                && file.isUnusedAfter(position)) {
+            file.calls().continueAt(position);
+            usesCalls = true;
+        }
+    }
+
+    private void allocate(int size, long aheadBytes) throws IOException {
+        long needed = position + size + SLACK_BYTES + RESERVE_BYTES;
+        if (!isPlain && needed > file.allocatedTo()) {
+            allocated(file.allocate(position + size, needed, aheadBytes));
+        }
+    }
+
+    private void flush() throws IOException {
+        long start = position;
+        try {
+            position = file.flush();
+        } catch (IOException e) {
+            throw isPlain ? e : fail("appending", e); // in allocated space, it is not a full disk
+        }
         if (isPlain) {
-            long start = position;
-            position = file.append(frame, length);
             allocatedBytes += wholeSteps(position) - wholeSteps(start);
-            return;
         }
-        long needed = position + length + SLACK_BYTES + RESERVE_BYTES;
-        if (needed > file.allocatedTo()) {
-            allocated(file.allocate(position + length, needed, aheadBytes));
-        }
-        appendMapped(length);
     }
 
     /**
@@ -203,31 +260,31 @@ final class SegmentWriter {
     }
 
     /**
-     * Appends the small record that ends the run. A mapped file always has space for it. If a plain
-     * file has none, the journal ends as after a kill.
+     * Appends the small record that ends the run. Allocated space always has room for it. If a file
+     * has no such space on a full disk, the journal ends as after a kill.
      */
     void appendLast(int length) throws JournalException {
-        if (!isPlain) {
-            appendMapped(length);
-            return;
-        }
         try {
-            append(length);
+            if (position + length + RESERVE_BYTES > file.allocatedTo()) {
+                append(record -> length, 1, position);
+                return;
+            }
+            leaveAppenderIfBusy();
+            if (usesCalls) {
+                file.calls().add(frame, length);
+                flush();
+            } else {
+                appendMapped(length);
+            }
         } catch (JournalException full) {
             requireNoFailure();
+        } catch (IOException e) {
+            throw fail("appending", e);
         }
     }
 
     private void appendMapped(int length) throws JournalException {
         try {
-            if (!hasLeftAppender && (hasStalled || isDiskBusy.getAsBoolean())) {
-                // Now and then Chronicle puts a part of its index after the last record.
-                hasLeftAppender = file.isUnusedAfter(position);
-            }
-            if (hasLeftAppender) {
-                position = file.writeRecord(frame, length, position);
-                return;
-            }
             long startNanos = System.nanoTime();
             if (length >= LARGE_BYTES) {
                 write(length);
@@ -291,7 +348,7 @@ final class SegmentWriter {
     }
 
     void preparePages() {
-        if (!isPlain && !hasLeftAppender && !isClosed && file != null) {
+        if (!usesCalls && !hasStalled && !isClosed && file != null) {
             long startNanos = System.nanoTime();
             pages.prepare(position, positionAddress, file.allocatedTo());
             checkStall(startNanos);
@@ -333,23 +390,21 @@ final class SegmentWriter {
      */
     void begin(SegmentFile next, int cycle, int length) throws IOException {
         long end = position;
-        if (hasLeftAppender) {
-            file.writeEnd(end);
-        }
-        hasLeftAppender = false;
-        hasStalled = false;
-        if (!isPlain) {
-            // Chronicle begins a file when its clock reaches the next cycle, and closes the
-            // previous.
-            clock.set(JournalDirectory.timeOf(cycle));
-            pages.segmentBegun();
-            store(length);
-        } else if (file != null) {
+        if (usesCalls && file != null) {
             try {
-                file.appendEnd();
+                file.calls().appendEnd();
             } catch (IOException e) {
                 throw abandon(next, e);
             }
+        }
+        usesCalls = isPlain;
+        hasStalled = false;
+        if (!isPlain) {
+            // Chronicle begins a file when its clock reaches the next cycle, and closes the
+            // previous if it has written its last record.
+            clock.set(JournalDirectory.timeOf(cycle));
+            pages.segmentBegun();
+            store(length);
         }
         if (file != null) {
             file.finish(JournalDirectory.closedBytes(end));

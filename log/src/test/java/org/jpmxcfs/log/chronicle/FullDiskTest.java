@@ -12,12 +12,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +65,38 @@ class FullDiskTest {
             }
         }
         try (ChronicleJournal journal = open()) {
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldTakeWhatFitsOfABatchAndLeaveNothingOfTheRest() throws Exception {
+        // given
+        Mutation write = new Mutation.Write(Location.of("file"), 0, new byte[10_000]);
+        List<Entry> batch =
+                LongStream.rangeClosed(1, 1_000)
+                        .mapToObj(index -> new Entry(index, 0, 0, 0, 0, write))
+                        .toList();
+        Path room = Files.write(disk.resolve("room"), new byte[100_000]);
+        try (ChronicleJournal journal = open()) {
+            fill(disk.resolve("ballast"));
+            Files.delete(room);
+
+            // when
+            assertFull(
+                    () -> {
+                        while (true) {
+                            journal.appendBatch(batch.subList((int) journal.lastIndex(), 1_000), 0);
+                        }
+                    });
+
+            // then
+            int count = (int) journal.lastIndex();
+            assertTrue(count >= 9, count + " entries");
+            assertEquals(count, ChronicleJournal.summarize(journal.config()).lastIndex());
+            Files.delete(disk.resolve("ballast"));
+            List<Entry> entries = new ArrayList<>(batch.subList(0, count));
+            entries.addAll(Samples.append(journal, 3));
             assertEquals(entries, Samples.readAll(journal.reader(1)));
         }
     }
@@ -195,7 +230,7 @@ class FullDiskTest {
             assertThrows(IOException.class, () -> plain.append(content, content.capacity()));
             // then
             assertTrue(Files.size(file) > start, "a part was written");
-            assertEquals(SegmentScan.End.OPEN, SegmentScan.first(file).found().end());
+            assertEquals(SegmentScan.End.TORN, SegmentScan.first(file).found().end());
             plain.appendEnd();
             assertEquals(JournalDirectory.closedBytes(start), Files.size(file));
             assertTrue(SegmentScan.looksClosed(file));

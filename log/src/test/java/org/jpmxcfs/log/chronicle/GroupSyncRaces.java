@@ -40,10 +40,10 @@ final class GroupSyncRaces {
     /** As the journal appends, for one caller at a time. */
     private synchronized long append(GroupSync sync) throws IOException {
         long index = lastIndex + 1;
-        WRITER.append(RECORD_BYTES);
+        WRITER.append(record -> RECORD_BYTES, 1, Long.MAX_VALUE);
         ends.put(index, WRITER.position());
         lastIndex = index;
-        sync.appended(index);
+        sync.appended(index, 1);
         return index;
     }
 

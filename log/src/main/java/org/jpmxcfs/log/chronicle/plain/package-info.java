@@ -1,5 +1,6 @@
 /**
- * Writes Chronicle's queue files with system calls, for file systems with copy-on-write.
+ * Writes Chronicle's queue files with system calls, for file systems with copy-on-write and for
+ * busy disks.
  *
  * <p>Chronicle's appender stores into mapped memory, which cannot report a full disk. That is safe
  * only where blocks are allocated in advance and overwritten in place. On a full btrfs such a store
