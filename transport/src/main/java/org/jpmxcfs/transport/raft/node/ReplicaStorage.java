@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.raft.node;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     private final BlockingLoop blocking;
     private final BackgroundReads<Long, List<Entry>> entryReads;
     private final BackgroundReads<SnapshotPart, byte[]> snapshotReads;
+    private final List<Entry> unwritten = new ArrayList<>(); // of the present writes
     private long outlinedIndex; // of the newest outline that was saved
     private volatile Consumer<JournalException> newestSync; // null before the first
     private volatile boolean isInstalling;
@@ -236,12 +238,14 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     @Override
     public void saveBallot(Ballot ballot) throws IOException {
+        flush(0);
         write(() -> journal.saveBallot(ballot));
         rollback.voted(ballot);
     }
 
     @Override
     public void restartAt(SnapshotMetadata mark) throws IOException {
+        flush(0);
         batches.forgetPositions();
         journal.restartAt(mark.index() + 1);
         rollback.endsAt(mark.index());
@@ -251,6 +255,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     @Override
     public void truncateFrom(long index) throws IOException {
+        flush(0);
         batches.forgetPositions();
         rollback.endsAt(index - 1);
         write(() -> journal.truncateFrom(index));
@@ -259,14 +264,14 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     /**
      * {@inheritDoc}
      *
-     * <p>A change of the members is synced at once: a node that forgot the other members would
-     * decide without them.
+     * <p>The entry waits for {@link #flush}. A change of the members is synced at once: a node that
+     * forgot the other members would decide without them.
      */
     @Override
     public void append(Entry entry) throws IOException {
-        write(() -> journal.append(entry));
-        rollback.endsAt(entry.index());
+        unwritten.add(entry);
         if (entry.mutation() instanceof Mutation.MembersChanged) {
+            flush(0);
             journal.sync(entry.index());
         }
     }
@@ -276,10 +281,26 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         snapshots.store(chunk);
     }
 
-    /** Records how far entries are committed, so that the next start can apply them at once. */
-    void saveCommitted(long index) throws IOException {
-        if (index > journal.committedIndex()) {
-            write(() -> journal.saveCommitted(index));
+    /**
+     * Writes the appended entries, by as few calls as the journal can. It also records how far
+     * entries are committed, so that the next start can apply them at once.
+     *
+     * @param committedIndex 0 for none
+     */
+    void flush(long committedIndex) throws IOException {
+        try {
+            for (int done = 0; done < unwritten.size(); ) {
+                List<Entry> rest = unwritten.subList(done, unwritten.size());
+                long lastIndex = journal.lastIndex();
+                write(() -> journal.appendBatch(rest, committedIndex));
+                done += (int) (journal.lastIndex() - lastIndex);
+                rollback.endsAt(journal.lastIndex());
+            }
+        } finally {
+            unwritten.clear();
+        }
+        if (committedIndex > journal.committedIndex()) {
+            write(() -> journal.saveCommitted(committedIndex));
         }
     }
 
@@ -305,6 +326,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     @Override
     public void recordTrust() throws IOException {
+        flush(0);
         marks.recordTrust();
         journal.clearDoubt();
         rollback.recordTrust();

@@ -96,7 +96,7 @@ final class StepWriter {
                 for (Step step : steps) {
                     step.write(storage);
                 }
-                storage.saveCommitted(savedIndex);
+                storage.flush(savedIndex);
             } catch (IOException | RuntimeException | Error e) {
                 failure = e;
             }

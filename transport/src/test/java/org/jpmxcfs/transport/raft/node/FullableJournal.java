@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.raft.node;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jpmxcfs.log.Ballot;
@@ -18,6 +19,7 @@ final class FullableJournal implements Journal {
     private volatile long syncCount;
     private volatile long obstructingIndex; // the disk is full while the journal has this entry
     private volatile Runnable spaceCheck = () -> {};
+    private final AtomicLong batchCount = new AtomicLong();
     private final AtomicLong readCount = new AtomicLong();
 
     FullableJournal(Journal journal) {
@@ -43,6 +45,11 @@ final class FullableJournal implements Journal {
     /** Syncs of entries that were asked for. */
     long syncCount() {
         return syncCount;
+    }
+
+    /** Writes of entries that were begun. */
+    long batchCount() {
+        return batchCount.get();
     }
 
     /** Entries that were read. */
@@ -76,6 +83,16 @@ final class FullableJournal implements Journal {
     public void append(Entry entry) throws JournalException {
         check();
         journal.append(entry);
+    }
+
+    @Override
+    public int appendBatch(List<Entry> entries, long committedIndex) throws JournalException {
+        batchCount.incrementAndGet();
+        check();
+        for (Entry entry : entries) {
+            journal.append(entry);
+        }
+        return entries.size();
     }
 
     @Override

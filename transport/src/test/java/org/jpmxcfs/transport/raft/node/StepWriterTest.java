@@ -38,6 +38,23 @@ class StepWriterTest {
     }
 
     @Test
+    void shouldWriteTogetherWhatHasWaitedTogether() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 3)) {
+            // given
+            TestNode behind = cluster.follower();
+            CompletableFuture<Void> disk = fallBehind(cluster, behind);
+            long batchCount = behind.journal().batchCount();
+
+            // when
+            disk.complete(null);
+            cluster.awaitAgreement(List.of("waiting9"));
+
+            // then
+            assertEquals(batchCount + 1, behind.journal().batchCount());
+        }
+    }
+
+    @Test
     void shouldNotAcknowledgeAnEntryWhoseAppendBrokeAnInvariant() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 1)) {
             TestNode node = cluster.leader();
