@@ -427,6 +427,8 @@
               <LC_ALL>C.UTF-8</LC_ALL>
               <!-- Commands must not find a node that the user has mounted. -->
               <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
+              <!-- Otherwise the machine's dirty pages would decide how a journal is written. -->
+              <JPMXCFS_TEST_DISK_BUSY>false</JPMXCFS_TEST_DISK_BUSY>
             </environmentVariables>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short} ${test.jvm.rounds}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -443,6 +445,9 @@
             <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
               <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
             </statelessTestsetReporter>
+            <environmentVariables>
+              <JPMXCFS_TEST_DISK_BUSY>false</JPMXCFS_TEST_DISK_BUSY>
+            </environmentVariables>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

@@ -69,7 +69,7 @@
       <id>all</id>
       <build>
         <plugins>
-          <!-- The tests of the journal run again with the appender of ZFS and btrfs. -->
+          <!-- The tests of the journal run again with the appender of ZFS and btrfs, and some as on a busy disk. -->
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
@@ -87,6 +87,25 @@
                   <systemPropertyVariables>
                     <jpmxcfs.journal.plain>true</jpmxcfs.journal.plain>
                   </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>busy-disk</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/chronicle/ChronicleJournalTest.java</include>
+                    <include>**/chronicle/DeletedFilesTest.java</include>
+                    <include>**/chronicle/FullDiskTest.java</include>
+                    <include>**/chronicle/TwoProcessesTest.java</include>
+                  </includes>
+                  <groups>!mapped</groups>
+                  <reportNameSuffix>busy</reportNameSuffix>
+                  <environmentVariables>
+                    <JPMXCFS_TEST_DISK_BUSY>true</JPMXCFS_TEST_DISK_BUSY>
+                  </environmentVariables>
                 </configuration>
               </execution>
             </executions>

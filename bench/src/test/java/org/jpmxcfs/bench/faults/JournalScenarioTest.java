@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 class JournalScenarioTest {
-    private static final long SEEDS = Long.getLong("journal.seeds", 20);
+    private static final long SEEDS = Long.getLong("journal.seeds", 40);
 
     @ParameterizedTest
     @EnumSource

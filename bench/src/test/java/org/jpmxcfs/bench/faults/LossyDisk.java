@@ -15,6 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jpmxcfs.bench.faults.ChangedProgram.Change;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
 
 /**
  * What a disk holds of a journal when its power fails: what was synced, and by chance any of the
@@ -34,8 +36,8 @@ public final class LossyDisk {
                             SYNC + "(path, from, position)"),
                     new Change(
                             SEGMENT_FILE,
-                            "channel.force(false); try (Descriptor",
-                            SYNC + "(path); try (Descriptor"),
+                            "channel.force(false); mapForSyncs",
+                            SYNC + "(path); mapForSyncs"),
                     new Change(
                             SEGMENT_FILE, "channel.force(false); } else", SYNC + "(path); } else"),
                     new Change(
@@ -65,6 +67,7 @@ public final class LossyDisk {
     private static Path links; // keep the inodes of deleted files from being used again
     private static Runnable beforeSync;
     private static Runnable duringSync;
+    private static boolean isKilling;
 
     private LossyDisk() {}
 
@@ -94,6 +97,9 @@ public final class LossyDisk {
 
     /** Syncs a whole file, or the names in a directory. */
     public static void sync(Path path) throws IOException {
+        if (isKilling) {
+            return;
+        }
         beforeSync.run();
         if (Files.isDirectory(path)) {
             if (path.equals(directory)) {
@@ -114,6 +120,9 @@ public final class LossyDisk {
 
     /** Syncs a part of a file; returns 0 like the system. */
     public static int sync(Path path, long from, long end) throws IOException {
+        if (isKilling) {
+            return 0;
+        }
         beforeSync.run();
         byte[] synced = SYNCED.getOrDefault(inode(path), new byte[0]);
         byte[] now = read(path);
@@ -144,6 +153,25 @@ public final class LossyDisk {
             }
         }
         return names;
+    }
+
+    /** Frees what a killed writer held. Its close neither syncs nor changes the segments. */
+    static void kill(ChronicleJournal journal) throws IOException {
+        Map<Path, byte[]> written = new HashMap<>();
+        for (String name : names().keySet()) {
+            written.put(directory.resolve(name), read(directory.resolve(name)));
+        }
+        isKilling = true;
+        try {
+            journal.close();
+        } catch (JournalException interrupted) {
+            // The kill has come in the middle of a change.
+        } finally {
+            isKilling = false;
+        }
+        for (Map.Entry<Path, byte[]> file : written.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+        }
     }
 
     /** Writes to {@code target} what the disk holds after a power cut. */

@@ -2,13 +2,16 @@ package org.jpmxcfs.bench.faults;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -21,13 +24,24 @@ import org.jpmxcfs.log.model.RandomEntries;
 
 /**
  * Uses a journal at random until the power fails, and compares what is left with what was promised.
+ * Meanwhile the disk may get busy, and the writer may be restarted or killed. A third of the runs
+ * write as on ZFS.
  */
 final class PowerCutRun {
     private static final int STEPS_MAX = 30;
     private static final int SYNCS_MAX = 40;
     private static final int LARGE_BYTES = 50 << 10;
+    private static final String PLAIN_PROPERTY = "jpmxcfs.journal.plain";
+
+    /** Ends the writer just before one of its syncs. */
+    private static final class Kill extends Error {
+        private static final long serialVersionUID = 1L;
+    }
 
     private final SplittableRandom random;
+    private final boolean isPlain;
+    private int syncsUntilKill = -1; // negative unless the present step is to be killed
+    private boolean isBusy;
     private long clockMillis = 1_800_000_000_000L;
     private ChronicleJournal journal;
     private Path left; // what the power cut leaves; exists from then on
@@ -48,6 +62,7 @@ final class PowerCutRun {
 
     PowerCutRun(long seed) {
         random = new SplittableRandom(seed);
+        isPlain = seed % 3 == 0;
     }
 
     private Instant now() {
@@ -60,10 +75,10 @@ final class PowerCutRun {
         Path work = Files.createDirectory(directory.resolve("journal"));
         LossyDisk.begin(work, directory.resolve("links"), this::beforeSync, this::duringSync);
         JournalConfig config = JournalConfig.of(work, "boot-1").withBatchMillis(60_000);
-        journal = ChronicleJournal.open(config, this::now);
+        open(config);
         try {
             for (int steps = random.nextInt(STEPS_MAX); steps > 0 && !isCut(); steps--) {
-                step();
+                stepOrKill();
             }
             if (!isCut()) {
                 cut();
@@ -79,8 +94,57 @@ final class PowerCutRun {
         return entriesThen != null;
     }
 
+    private void open(JournalConfig config) throws IOException {
+        System.setProperty(PLAIN_PROPERTY, Boolean.toString(isPlain));
+        try {
+            journal = ChronicleJournal.resume(config, this::now);
+            Method avoidStores =
+                    ChronicleJournal.class.getDeclaredMethod(
+                            "avoidStores", Duration.class, BooleanSupplier.class);
+            avoidStores.setAccessible(true);
+            avoidStores.invoke(journal, Duration.ofHours(1), (BooleanSupplier) () -> isBusy);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            System.clearProperty(PLAIN_PROPERTY);
+        }
+    }
+
+    private void stepOrKill() throws IOException {
+        syncsUntilKill = random.nextInt(4) == 0 ? random.nextInt(3) : -1;
+        try {
+            step();
+        } catch (Kill killed) {
+            restart();
+        }
+        syncsUntilKill = -1;
+        syncedIndex = Math.max(syncedIndex, journal.syncedIndex());
+    }
+
+    /** The next writer may promise all that it finds: a vote at once, and entries after a sync. */
+    private void restart() throws IOException {
+        syncsUntilKill = -1;
+        mayAppend = false;
+        LossyDisk.kill(journal);
+        open(journal.config());
+        require(journal.lastIndex() >= syncedIndex, "after a kill, " + journal.lastIndex());
+        entries.subList((int) journal.lastIndex(), entries.size()).clear();
+        ballot = journal.ballot();
+        nextBallot = ballot;
+    }
+
     private void step() throws IOException {
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(14)) {
+            case 10 -> isBusy = !isBusy;
+            case 11 -> {
+                appendBatch();
+                isSegmentDue = false;
+            }
+            case 12 -> restart();
+            case 13 -> {
+                journal.leave();
+                restart();
+            }
             case 0, 9 -> {
                 byte[] data = new byte[random.nextInt(LARGE_BYTES)];
                 random.nextBytes(data);
@@ -109,7 +173,15 @@ final class PowerCutRun {
                 isSegmentDue = false;
             }
         }
-        syncedIndex = journal.syncedIndex();
+    }
+
+    private void appendBatch() throws IOException {
+        List<Entry> batch = new ArrayList<>();
+        for (int i = 1, count = 2 + random.nextInt(20); i <= count; i++) {
+            Mutation write = new Mutation.Write(Location.of("file"), i, new byte[600]);
+            batch.add(new Entry(journal.lastIndex() + i, 1, 1, 0, clockMillis, write));
+        }
+        entries.addAll(batch.subList(0, journal.appendBatch(batch, 0)));
     }
 
     private void append(Mutation mutation) throws IOException {
@@ -130,6 +202,9 @@ final class PowerCutRun {
     private void beforeSync() {
         if (syncsLeft-- == 0) {
             cut();
+        }
+        if (syncsUntilKill-- == 0) {
+            throw new Kill();
         }
     }
 

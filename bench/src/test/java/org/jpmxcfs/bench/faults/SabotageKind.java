@@ -489,6 +489,33 @@ enum SabotageKind {
             JournalScenario.POWER_CUT,
             200),
 
+    BUSY_DISK_NOT_SYNCED(
+            "a segment is not synced once system calls continue it",
+            "own rule",
+            "log.chronicle.SegmentWriter",
+            "if (file == null) { return; }",
+            "if (file == null || (usesCalls && isDiskBusy())) { return; }",
+            JournalScenario.POWER_CUT,
+            200),
+
+    FOUND_ENTRIES_NOT_SYNCED(
+            "what a killed writer has left counts as synced",
+            "own rule",
+            "log.chronicle.ChronicleJournal",
+            "sync.segmentBegun(syncedIndex);",
+            "",
+            JournalScenario.POWER_CUT,
+            200),
+
+    FOUND_VOTE_NOT_SYNCED(
+            "a vote counts whose sync a kill has interrupted",
+            "own rule",
+            "log.chronicle.ChronicleJournal",
+            "found.records.endsWithBallot()",
+            "false",
+            JournalScenario.POWER_CUT,
+            400),
+
     HANGING_DISK_UNNOTICED(
             "a disk that hangs for ever is not reported",
             "hashicorp/raft#503",

@@ -53,12 +53,12 @@ final class Chronicle {
         return bytes;
     }
 
-    /** Empties the directory of a queue. It keeps the space of the metadata, for a full disk. */
-    static void clear(Path directory) throws IOException {
+    /** Empties the directory of a queue, but for one file and, for a full disk, the metadata. */
+    static void clear(Path directory, Path kept) throws IOException {
         Path metadata = directory.resolve(JournalDirectory.METADATA);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
-                if (!file.equals(metadata)) {
+                if (!file.equals(metadata) && !file.equals(kept)) {
                     Files.delete(file);
                 }
             }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,9 @@ public final class ChronicleJournal implements Journal {
 
     private static final Duration PROBE_VALID = Duration.ofSeconds(5);
 
+    /** When a resumed segment gives way to one of Chronicle's appender: well after the start. */
+    private static final long RESUMED_MILLIS = 60_000;
+
     private final JournalConfig config;
     private final InstantSource clock;
     private final WriterLock lock;
@@ -68,12 +72,14 @@ public final class ChronicleJournal implements Journal {
     private final SegmentStore segments;
     private volatile BooleanSupplier isDiskQuick = () -> true;
     private OptionalLong postponedMillis = OptionalLong.empty(); // since when a segment is due
+    private long dueMillis = Long.MAX_VALUE; // when a resumed segment ends, if before its limits
     private volatile long appendingSinceNanos; // 0 while no record is being appended
     private final long foundBytes; // size of the newest segment when the journal was opened
     private Path unclosed; // that segment while it lacks its closing mark; otherwise null
     private volatile SegmentStart.Boot boot;
     private volatile long lastIndex;
     private volatile Ballot ballot;
+    private boolean endsWithBallot; // no record has followed the last one that was saved
     private volatile long committedIndex;
     private volatile Runnable segmentListener = () -> {};
     private volatile Runnable placeCheck = () -> {};
@@ -103,8 +109,6 @@ public final class ChronicleJournal implements Journal {
                 found.newest == null ? 0 : JournalDirectory.closedBytes(found.newest.offset());
         if (found.newest != null && found.newest.end() != SegmentScan.End.CLOSED) {
             unclosed = table.newest().file();
-            DurableFiles.sync(
-                    unclosed); // its entries count as synced, also without space for the mark
         }
         this.writer = new SegmentWriter(config.directory(), newestCycle);
         this.frame = writer.frame;
@@ -122,18 +126,34 @@ public final class ChronicleJournal implements Journal {
      */
     public static ChronicleJournal open(JournalConfig config, InstantSource clock)
             throws JournalException {
+        return open(config, clock, false);
+    }
+
+    /**
+     * As {@link #open}, but continues the newest segment if its writer was killed or has
+     * {@linkplain #leave left} since the machine's boot. That needs no sync, whereas a new segment
+     * needs three. The directory must be as that writer left it, and not an older copy.
+     */
+    public static ChronicleJournal resume(JournalConfig config, InstantSource clock)
+            throws JournalException {
+        return open(config, clock, true);
+    }
+
+    private static ChronicleJournal open(JournalConfig config, InstantSource clock, boolean resumes)
+            throws JournalException {
         requireJvmOptions();
         JournalDirectory.createDirectory(config.directory());
         WriterLock lock = WriterLock.take(config.directory());
         try {
-            return open(config, clock, lock);
+            return open(config, clock, lock, resumes);
         } catch (JournalException | RuntimeException | Error e) {
             lock.close();
             throw e;
         }
     }
 
-    private static ChronicleJournal open(JournalConfig config, InstantSource clock, WriterLock lock)
+    private static ChronicleJournal open(
+            JournalConfig config, InstantSource clock, WriterLock lock, boolean resumes)
             throws JournalException {
         Path directory = config.directory();
         JournalDirectory.deleteLeftOvers(directory);
@@ -152,7 +172,7 @@ public final class ChronicleJournal implements Journal {
         } catch (IOException e) {
             throw IoErrors.notWritten("cannot prepare the journal " + directory, directory, e);
         }
-        journal.start();
+        journal.start(found, resumes && found.isResumable());
         return journal;
     }
 
@@ -183,17 +203,65 @@ public final class ChronicleJournal implements Journal {
         }
     }
 
-    private void start() throws JournalException {
+    private void start(JournalScan found, boolean resumes) throws JournalException {
+        try {
+            if (!resumes || !continueFound(found)) {
+                beginFirstSegment();
+            }
+        } catch (JournalException e) {
+            close();
+            throw e;
+        }
+        sync.task.start();
+    }
+
+    /** Returns false if the disk is too full even for that. */
+    private boolean continueFound(JournalScan found) throws JournalException {
+        try {
+            writer.resume(unclosed, found.newest.offset());
+        } catch (IOException e) {
+            if (SystemError.isDiskFull(e)) {
+                return false;
+            }
+            throw writer.fail("continuing " + unclosed, e);
+        }
+        unclosed = null;
+        dueMillis = writer.hasAppender() ? clock.millis() + RESUMED_MILLIS : Long.MAX_VALUE;
+        long syncedIndex = segments.segments().newest().start().firstIndex() - 1;
+        sync.segmentBegun(syncedIndex);
+        sync.appended(lastIndex, lastIndex - syncedIndex);
+        if (found.records.endsWithBallot()) {
+            sync.syncRecords(); // the caller may give this vote, which must not be lost then
+        }
+        return true;
+    }
+
+    private void beginFirstSegment() throws JournalException {
+        if (unclosed == null) {
+            syncFound(); // its writer may have been killed between the closing mark and its sync
+        }
         try {
             continueInNewSegment();
         } catch (JournalException e) {
             // On a full disk the node still serves reads. The first append begins the segment.
             if (e.reason() != Reason.FULL || segments.segments().isEmpty()) {
-                close();
                 throw e;
             }
+            syncFound(); // without space for the mark
         }
-        sync.task.start();
+    }
+
+    /** The entries of the last segment of the previous run count as synced. */
+    private void syncFound() throws JournalException {
+        SegmentTable table = segments.segments();
+        try {
+            if (!table.isEmpty()) {
+                DurableFiles.sync(JournalDirectory.storedFile(table.newest().file()));
+            }
+        } catch (IOException e) {
+            throw IoErrors.notWritten(
+                    "cannot prepare the journal " + config.directory(), config.directory(), e);
+        }
     }
 
     /** Frees the space that a journal sets aside, if the disk has little. */
@@ -337,6 +405,7 @@ public final class ChronicleJournal implements Journal {
             appendRecords(record -> codec.encodeBallot(newBallot, lastIndex, frame), 1);
             sync.syncRecords();
             ballot = newBallot;
+            endsWithBallot = true;
         }
     }
 
@@ -363,6 +432,7 @@ public final class ChronicleJournal implements Journal {
 
     /** See {@link SegmentWriter#append}. */
     private int appendRecords(IntUnaryOperator encoder, int count) throws JournalException {
+        endsWithBallot = false;
         appendingSinceNanos = System.nanoTime();
         try {
             return appendOrMakeSpace(encoder, count);
@@ -459,7 +529,8 @@ public final class ChronicleJournal implements Journal {
      * one would cost several slow syncs.
      */
     public void adaptToSlowDisk() {
-        avoidStores(STALL, new DirtyPages()::areMany);
+        Optional<Boolean> chosen = SegmentWriter.IS_BUSY_IN_TEST;
+        avoidStores(STALL, chosen.isPresent() ? chosen::get : new DirtyPages()::areMany);
         Path file = config.directory().resolve(JournalDirectory.QUEUE).resolve("probe");
         DiskProbe probe =
                 new DiskProbe(() -> DiskProbe.syncNewFile(file), QUICK_SYNC_MAX, PROBE_VALID);
@@ -483,6 +554,7 @@ public final class ChronicleJournal implements Journal {
         boolean hasReachedLimit =
                 writer.position() >= config.segmentBytes()
                         || age >= config.segmentMillis()
+                        || now >= dueMillis
                         || age <= -CLOCK_ERROR_MILLIS_MAX;
         return hasReachedLimit && (isOverdue(now) || isDiskQuick.getAsBoolean());
     }
@@ -509,6 +581,7 @@ public final class ChronicleJournal implements Journal {
         int length = codec.encodeStart(segment.start(), frame);
         SegmentFile file = writer.create(segment.file(), length);
         postponedMillis = OptionalLong.empty();
+        dueMillis = Long.MAX_VALUE;
         isSegmentEnded = false; // not before: on a full disk the present segment goes on
         sync.exclusively(
                 () -> {
@@ -698,7 +771,8 @@ public final class ChronicleJournal implements Journal {
     /** Whether the path of the newest segment still leads to it. */
     public boolean isInPlace() {
         try {
-            return sync.exclusively(this::isNewestInPlace);
+            // Only a new segment or a copy can make it look otherwise, and those hold the lock.
+            return isNewestInPlace() || sync.exclusively(this::isNewestInPlace);
         } catch (IOException e) {
             return false;
         }
@@ -769,6 +843,22 @@ public final class ChronicleJournal implements Journal {
     }
 
     // --- closing --------------------------------------------------------------------------------
+
+    /**
+     * Prepares the end of this process without {@link #close}, for a successor that will {@link
+     * #resume}. It syncs the last entries only if the disk has been quick: a process cannot end
+     * during a sync, and the successor syncs them first thing.
+     */
+    public void leave() throws JournalException {
+        synchronized (writing) {
+            if (endsWithBallot) {
+                saveCommitted(committedIndex); // shows the successor that the ballot is synced
+            }
+            if (!writer.isDiskBusy() && sync.isQuickerThan(QUICK_SYNC_MAX)) {
+                sync.sync(lastIndex);
+            }
+        }
+    }
 
     /** Syncs, records that the journal was closed, and closes it. Open readers fail afterwards. */
     @Override

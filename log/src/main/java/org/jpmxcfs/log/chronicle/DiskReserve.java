@@ -29,7 +29,7 @@ final class DiskReserve {
 
     private static final int PIECE_BYTES = 64 << 10;
 
-    private final Path file;
+    final Path file;
 
     DiskReserve(Path directory) {
         this.file = directory.resolve("reserve");

@@ -1,6 +1,7 @@
 package org.jpmxcfs.log.chronicle;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -43,6 +44,7 @@ final class GroupSync {
     private volatile long forcingSinceNanos; // when the running sync began; 0 for none
     private volatile boolean isDelayed; // the rule lets them wait
     private volatile long longestWaitNanos;
+    private volatile long lastSyncNanos; // how long the newest finished sync took
     private volatile long syncCount;
 
     private volatile boolean isAsleep; // the next append must wake the thread
@@ -131,6 +133,7 @@ final class GroupSync {
         } finally {
             forcingSinceNanos = 0;
         }
+        lastSyncNanos = System.nanoTime() - beganNanos;
         syncedIndex = covered;
         // Of entries that may wait, only the sync itself counts.
         long sinceNanos = isDelayed || syncingSinceNanos == 0 ? beganNanos : syncingSinceNanos;
@@ -139,6 +142,11 @@ final class GroupSync {
         isDelayed = false;
         syncCount++;
         syncListener.run();
+    }
+
+    /** Whether the last sync took less than this, and a running one has so far. */
+    boolean isQuickerThan(Duration limit) {
+        return Math.max(lastSyncNanos, ageNanos(forcingSinceNanos)) < limit.toNanos();
     }
 
     /** Notes that a new segment begins after {@code index}, with everything before it synced. */

@@ -72,10 +72,23 @@ final class JournalScan {
             return new SegmentStart.Boot(bootId, doubt);
         }
         SegmentStart.Boot last = newestSegment().start().boot();
-        boolean isCleanStop = records.isStopped && damage == null;
+        boolean isCleanStop = records.isStopped() && damage == null;
         boolean lostPower = !isCleanStop && !last.id().equals(bootId);
         return new SegmentStart.Boot(
                 bootId, doubt.or(last.doubt()).or(lostPower ? Doubt.UNSYNCED : Doubt.NONE));
+    }
+
+    /**
+     * Whether the newest segment is as a running writer of this version and this boot would have
+     * it. The kernel then still has all that was written, synced or not.
+     */
+    boolean isResumable() {
+        return newest != null
+                && newest.end() != SegmentScan.End.CLOSED
+                && unfinished == null
+                && !records.isStopped()
+                && records.startFormat == RecordCodec.START_FORMAT
+                && nextBoot().equals(newestSegment().start().boot());
     }
 
     private void run() throws IOException {
@@ -193,7 +206,7 @@ final class JournalScan {
         boolean otherBoot =
                 !segments.isEmpty() && !bootId.equals(newestSegment().start().boot().id());
         boolean afterPowerCut =
-                isTail && otherBoot && !records.isStopped && kind != Damage.Kind.BAD_BLOCK;
+                isTail && otherBoot && !records.isStopped() && kind != Damage.Kind.BAD_BLOCK;
         long lost = Math.max(Math.max(newestIndexAfter, newestAfter(file)), good);
         damaged = file;
         damage = new Damage(kind, JournalDirectory.storedFile(file), good, lost, afterPowerCut);
@@ -219,7 +232,8 @@ final class JournalScan {
         private final long coveredIndex; // entries up to this one are not decoded
         private boolean hasBegun; // the present segment
         private long refusedIndex;
-        private boolean isStopped = true; // the last record marks a clean stop
+        private byte lastKind = RecordCodec.STOPPED; // of the last record
+        private byte startFormat; // of the segment that was read last
 
         /** Index of the last entry in order; -1 before the first segment. */
         long lastIndex = -1;
@@ -237,8 +251,14 @@ final class JournalScan {
             started(start);
         }
 
+        /** Whether the last record marks a clean stop. */
         boolean isStopped() {
-            return isStopped;
+            return lastKind == RecordCodec.STOPPED;
+        }
+
+        /** Whether the last record is a ballot. Any record after one follows its sync. */
+        boolean endsWithBallot() {
+            return lastKind == RecordCodec.VOTED;
         }
 
         @Override
@@ -254,6 +274,7 @@ final class JournalScan {
 
         private boolean add(ByteBuffer bytes, byte kind, long index) {
             if (kind == RecordCodec.STARTED) {
+                startFormat = bytes.get(RecordCodec.FORMAT_AT);
                 SegmentStart start = hasBegun ? null : RecordCodec.decodeStart(bytes);
                 return start != null && started(start) == index;
             }
@@ -280,13 +301,13 @@ final class JournalScan {
                 return false;
             }
             lastIndex = index;
-            isStopped = kind == RecordCodec.STOPPED;
+            lastKind = kind;
             return true;
         }
 
         /** Takes the state from a first record; the others may be skipped. */
         private long started(SegmentStart start) {
-            isStopped = false;
+            lastKind = RecordCodec.STARTED;
             lastIndex = start.firstIndex() - 1;
             ballot = start.ballot();
             // Released versions kept the index when they restarted the journal at an earlier entry.

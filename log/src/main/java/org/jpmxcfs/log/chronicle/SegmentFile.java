@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import net.openhft.chronicle.core.OS;
 import net.openhft.posix.MMapFlag;
@@ -63,6 +64,7 @@ final class SegmentFile {
     private volatile long allocatedTo;
     private volatile long syncedTo;
     private volatile boolean isCopied;
+    private boolean isNameUnsynced; // possibly, as another writer has given it
     private volatile FileIdentity identity; // of the file that has the name
     private long copiedTo; // end of the copy that has the name
 
@@ -99,6 +101,30 @@ final class SegmentFile {
             file.discard();
             throw e;
         }
+    }
+
+    /**
+     * Opens the file of a writer that was killed, for {@link #calls} after its last good record.
+     * Nothing of it counts as synced.
+     */
+    static SegmentFile resume(Path path, long end, boolean isPlain) throws IOException {
+        SegmentFile file = new SegmentFile(path, FileChannel.open(path, READ, WRITE), isPlain);
+        try {
+            // This removes a partly written record. It waits for a busy disk, so only if needed.
+            if (file.channel.size() > end && (isPlain || !file.isUnusedAfter(end))) {
+                PlainAppender.resetIndex(path, JournalDirectory.ROLL_CYCLE);
+                file.channel.truncate(end);
+            }
+            file.calls = new PlainAppender(path, !isPlain);
+            file.calls.continueAt(end);
+        } catch (IOException e) {
+            file.close(Long.MAX_VALUE);
+            throw e;
+        }
+        file.allocatedTo = end;
+        file.isNameUnsynced = true;
+        file.mapForSyncs();
+        return file;
     }
 
     private static SegmentFile createEmpty(Path path, boolean isPlain) throws IOException {
@@ -191,8 +217,10 @@ final class SegmentFile {
 
     /** Whether nothing follows the record that ends here, in allocated space. */
     boolean isUnusedAfter(long end) throws IOException {
-        ByteBuffer word = ByteBuffer.allocate(Integer.BYTES);
-        return channel.read(word, (end + 3) & ~3L) == Integer.BYTES && word.getInt(0) == 0;
+        // Chronicle writes a record's header before its first word.
+        ByteBuffer next = ByteBuffer.allocate(Integer.BYTES + RecordCodec.HEADER_BYTES);
+        channel.read(next, (end + 3) & ~3L);
+        return !next.hasRemaining() && next.flip().mismatch(ZEROS) == next.limit();
     }
 
     /** Writes records by system calls; {@link #flush} writes those that were added. */
@@ -212,14 +240,18 @@ final class SegmentFile {
      */
     void link(Path directory, long position) throws IOException {
         channel.force(false);
+        mapForSyncs();
+        syncedTo = position;
+        // Unlike a move, it never replaces a file.
+        Files.createLink(directory.resolve(path.getFileName()), path);
+    }
+
+    private void mapForSyncs() {
         try (Descriptor file = new Descriptor(path)) {
             address = isPlain ? 0 : file.map();
         } catch (PosixRuntimeException | UnsatisfiedLinkError unsupported) {
             address = 0;
         }
-        syncedTo = position;
-        // Unlike a move, it never replaces a file.
-        Files.createLink(directory.resolve(path.getFileName()), path);
     }
 
     /** Makes the name that {@link #link} has given durable, and the only one. */
@@ -251,6 +283,9 @@ final class SegmentFile {
                 throw new IOException(posix.strerror(result > 0 ? result : posix.lastError()));
             }
         }
+        if (isNameUnsynced) {
+            syncName();
+        }
         syncedTo = position;
         if (isCopied && position > copiedTo) {
             copyInPlace(position);
@@ -259,6 +294,15 @@ final class SegmentFile {
         // written once it is given up. From then on it refuses every call.
         channel.size();
         return wholePages(position - from);
+    }
+
+    private void syncName() throws IOException {
+        try {
+            DurableFiles.sync(path.toAbsolutePath().getParent());
+        } catch (NoSuchFileException deleted) {
+            // The journal's owner notices that, and writes the file again.
+        }
+        isNameUnsynced = false;
     }
 
     // --- deleted files --------------------------------------------------------------------------

@@ -45,6 +45,10 @@ final class SegmentWriter {
     /** Lets tests run the appender of ZFS and btrfs on any file system. */
     static final String PLAIN_PROPERTY = "jpmxcfs.journal.plain";
 
+    /** Lets tests and benchmarks choose their way of writing, whatever else the machine writes. */
+    static final Optional<Boolean> IS_BUSY_IN_TEST =
+            Optional.ofNullable(System.getenv("JPMXCFS_TEST_DISK_BUSY")).map(Boolean::valueOf);
+
     /** A write by system calls takes no further record once it has this size. */
     private static final int BATCH_BYTES = 256 << 10;
 
@@ -72,7 +76,7 @@ final class SegmentWriter {
     private final MappedPages pages = new MappedPages();
     final LongAdder writtenBytes = new LongAdder();
     private volatile long stallNanos = Long.MAX_VALUE; // an append that takes so long has stalled
-    private volatile BooleanSupplier isDiskBusy = () -> false;
+    private volatile BooleanSupplier isDiskBusy = () -> IS_BUSY_IN_TEST.orElse(false);
     private volatile boolean hasStalled; // in the newest segment
     private volatile boolean usesCalls; // in that segment, to which Chronicle cannot return
     private long allocatedBytes; // for all segments since the journal was opened
@@ -116,6 +120,11 @@ final class SegmentWriter {
     void avoidStores(Duration stall, BooleanSupplier isBusy) {
         isDiskBusy = isBusy;
         stallNanos = stall.toNanos();
+    }
+
+    /** Whether the host has much to write. For the thread that appends. */
+    boolean isDiskBusy() {
+        return isDiskBusy.getAsBoolean();
     }
 
     // --- failures -------------------------------------------------------------------------------
@@ -220,9 +229,7 @@ final class SegmentWriter {
 
     private void leaveAppenderIfBusy() throws IOException {
         // Now and then Chronicle puts a part of its index after the last record.
-        if (!usesCalls
-                && (hasStalled || isDiskBusy.getAsBoolean())
-                && file.isUnusedAfter(position)) {
+        if (!usesCalls && (hasStalled || isDiskBusy()) && file.isUnusedAfter(position)) {
             file.calls().continueAt(position);
             usesCalls = true;
         }
@@ -357,12 +364,28 @@ final class SegmentWriter {
 
     // --- segments -------------------------------------------------------------------------------
 
+    /**
+     * Continues the segment of a killed writer, whose last good record ends here. Chronicle's
+     * appender cannot take over a file, so it begins with the next segment.
+     */
+    void resume(Path path, long end) throws IOException {
+        Chronicle.clear(queueDirectory, reserve.file);
+        file = SegmentFile.resume(path, end, isPlain);
+        position = end;
+        usesCalls = true;
+    }
+
+    /** Whether Chronicle's appender writes the segments that begin on this file system. */
+    boolean hasAppender() {
+        return !isPlain;
+    }
+
     /** Creates the next segment for the frame as its first record; it begins later. */
     SegmentFile create(Path path, int length) throws JournalException {
         JournalDirectory.createDirectory(queueDirectory); // it may have been deleted
         Path unpublished = queueDirectory.resolve(path.getFileName());
         try {
-            if (file == null && queue == null) {
+            if (isPlain ? file == null : queue == null) {
                 openQueue();
             }
             return isPlain
@@ -376,7 +399,10 @@ final class SegmentWriter {
     }
 
     private void openQueue() throws IOException {
-        Chronicle.clear(queueDirectory);
+        Chronicle.clear(queueDirectory, reserve.file);
+        if (file == null) {
+            reserve.release(); // a first segment may need its space
+        }
         if (!isPlain) {
             queue = Chronicle.create(queueDirectory, clock::get);
             appender = queue.createAppender();
