@@ -13,12 +13,17 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.transport.raft.node.BlockingLoop;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StandInLoopTest {
     private final LoopThread thread = new LoopThread("loop");
     private final EventLoop loop = thread.eventLoop();
@@ -72,6 +77,42 @@ class StandInLoopTest {
 
         assertEquals(own, worker.get());
         assertFalse(isLoop.get());
+    }
+
+    @Test
+    void shouldTakeTheLoopBackOnlyAfterTheTaskOfTheStandIn() throws Exception {
+        // given a task that the stand-in runs
+        Thread own = loop.submit(Thread::currentThread).get();
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        CompletableFuture<Boolean> done = block(disk);
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Future<Boolean> task =
+                loop.submit(
+                        () -> {
+                            begun.complete(null);
+                            released.join();
+                            return loop.inEventLoop();
+                        });
+        begun.join();
+
+        // when the work ends during that task
+        disk.complete(null);
+        while (!done.isDone() && !waitsForTheLoop(own)) {
+            Thread.yield();
+        }
+        boolean wasDoneBesideTheTask = done.isDone();
+        released.complete(null);
+
+        // then
+        assertFalse(wasDoneBesideTheTask, "two threads were in the loop");
+        assertTrue(task.get(), "the stand-in has lost the loop during its task");
+        assertTrue(done.get());
+    }
+
+    private static boolean waitsForTheLoop(Thread thread) {
+        return Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals(Semaphore.class.getName()));
     }
 
     /** Returns once the work waits. The result says whether its end ran in the loop. */
