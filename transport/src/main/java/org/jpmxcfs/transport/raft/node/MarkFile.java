@@ -25,9 +25,6 @@ import org.jpmxcfs.transport.raft.core.LogOutline;
 public final class MarkFile {
     private static final int VERSION = 1;
 
-    /** Numbers that a start reserves for requests: more than one start can use. */
-    private static final long REQUEST_IDS = 1L << 32;
-
     private static final SnapshotMetadata NO_ENTRIES = new SnapshotMetadata(0, 0, List.of());
 
     private static final JsonMapper MAPPER =
@@ -260,17 +257,22 @@ public final class MarkFile {
     }
 
     /**
-     * Reserves request numbers for one start. They are higher than those of all earlier starts,
-     * even if the clock was set back. They are also higher than those of an earlier member with the
-     * same node id, whose file is lost, if the clock was not set back.
+     * Reserves {@link RequestRanges request numbers}. They are higher than all earlier ones, even
+     * if the clock was set back. They are also higher than those of an earlier member with the same
+     * node id, whose file is lost, if the clock was not set back.
      *
      * @param micros microseconds since 1970
      * @return the first number
      */
     synchronized long reserveRequestIds(long micros) throws IOException {
         long first = Math.max(Math.max(1, micros), content.nextRequestId());
-        save(content.with(content.newcomer(), first + REQUEST_IDS));
+        save(content.with(content.newcomer(), first + RequestRanges.RESERVED_COUNT));
         return first;
+    }
+
+    /** The number after the last one that was reserved. */
+    synchronized long nextRequestId() {
+        return content.nextRequestId();
     }
 
     public synchronized void copyTo(Path copy) throws IOException {

@@ -665,7 +665,7 @@ final class ReplicaLoop {
                 new Identity(
                         config.self(),
                         environment.random().nextLong() | 1,
-                        marks.reserveRequestIds(micros));
+                        new RequestRanges(marks, rollback.besideMemory(".requests")).take(micros));
         numbers = new RequestNumbers(identity, state);
         appliedIndex = state.appliedIndex();
         return new Replica(

@@ -142,8 +142,8 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     }
 
     /**
-     * What a new replica starts from. It takes everything that it finds for durable, so all is
-     * synced first.
+     * What a new replica starts from. It takes everything that it finds for as durable as this node
+     * promises, so this completes a sync that the last process may have begun.
      *
      * @throws IOException when what is stored does not fit together, or cannot be written
      */
@@ -151,7 +151,6 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         snapshots.clear();
         batches.forgetPositions();
         marks.settle(journal, state.appliedIndex());
-        journal.sync(journal.lastIndex());
         SnapshotMetadata mark = marks.mark();
         ReplicaRecovery recovery =
                 new ReplicaRecovery(
@@ -166,10 +165,15 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
             recovery.skip(outline.get());
             outlinedIndex = outline.get().index();
         }
+        boolean endsWithMembers = false;
         try (JournalReader reader = journal.reader(outlinedIndex + 1)) {
             for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
                 recovery.accept(entry);
+                endsWithMembers = entry.mutation() instanceof Mutation.MembersChanged;
             }
+        }
+        if (endsWithMembers || !isDurableAtOnce) {
+            journal.sync(journal.lastIndex());
         }
         return recovery;
     }
@@ -329,6 +333,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         flush(0);
         marks.recordTrust();
         journal.clearDoubt();
+        journal.sync(journal.lastIndex()); // a power failure must not take it behind the record
         rollback.recordTrust();
     }
 

@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * <p>Two records outside the data directory hold the newest ballot and entry. The one in memory
  * follows each of them, at the cost of a few stores, and ends with the machine's boot. The one on
  * disk is written by an orderly stop. While the member runs, it says how much there was at least:
- * that is enough after a power failure, which the journal itself has noticed. A member without
- * records is doubtful, unless it never had any, as one of an older version.
+ * that is enough after a power failure, which the journal itself has noticed, and it stays true
+ * through a kill. A member without records is doubtful, unless it never had any, as one of an older
+ * version.
  *
  * <p>Owned by the writes of the replica between {@link #open} and {@link #stopped}.
  */
@@ -58,10 +59,12 @@ public final class RollbackDetector {
     /** No journal reaches it. */
     private static final Note UNKNOWN = new Note(0, 0, Long.MAX_VALUE, false);
 
+    private final Path memoryFile;
     private final Path onDisk;
     private final ByteBuffer inMemory;
 
-    private RollbackDetector(Path onDisk, ByteBuffer inMemory) {
+    private RollbackDetector(Path memoryFile, Path onDisk, ByteBuffer inMemory) {
+        this.memoryFile = memoryFile;
         this.onDisk = onDisk;
         this.inMemory = inMemory;
     }
@@ -99,8 +102,12 @@ public final class RollbackDetector {
         present.putLong(VOTE, ballot.votedFor());
         present.putLong(INDEX, lastIndex);
         present.putLong(TRUSTED, isTrusted ? 1 : 0);
-        RollbackDetector detector = new RollbackDetector(onDisk, map(inMemory, present));
-        detector.writeToDisk(false);
+        boolean isSameBoot = !isNewcomer && Files.exists(inMemory);
+        RollbackDetector detector = new RollbackDetector(inMemory, onDisk, map(inMemory, present));
+        if (!isSameBoot || !detector.isNotedAsRunning(journal)) {
+            journal.sync(lastIndex); // a power failure must not take it behind the record
+            detector.writeToDisk(false);
+        }
         if (!isOriginal(noted)) {
             Files.write(noted, new byte[0]);
             Files.write(noted, fileNumber(noted));
@@ -108,6 +115,21 @@ public final class RollbackDetector {
             DurableFiles.sync(noted.toAbsolutePath().getParent());
         }
         return detector;
+    }
+
+    /** Whether the record on disk is that of a process that did not stop, and is still true. */
+    private boolean isNotedAsRunning(Journal journal) throws IOException {
+        Note note = readFromDisk(onDisk);
+        return note != null
+                && !note.whole()
+                && (isDoubtful()
+                        ? note.lastIndex() == UNKNOWN.lastIndex()
+                        : note.isReachedBy(journal.ballot(), journal.lastIndex()));
+    }
+
+    /** The name for another file of this member that ends with the machine's boot. */
+    Path besideMemory(String suffix) {
+        return memoryFile.resolveSibling(memoryFile.getFileName() + suffix);
     }
 
     /** Whether a file holds its own number: a copy of the directory has others. */
@@ -131,6 +153,10 @@ public final class RollbackDetector {
                             found.getLong(INDEX),
                             true);
         }
+        return readFromDisk(onDisk);
+    }
+
+    private static Note readFromDisk(Path onDisk) throws IOException {
         try {
             return Files.exists(onDisk) ? MAPPER.readValue(onDisk.toFile(), Note.class) : null;
         } catch (JacksonException damaged) {

@@ -19,7 +19,7 @@ class ReplicaStorageTest {
     void shouldNotForgetWhoBelongsToTheCluster(@TempDir Path home) throws IOException {
         // given
         FullableJournal journal = new FullableJournal(new InMemoryJournal());
-        RollbackDetector rollback = TestNode.rollbackDetector(home, journal);
+        RollbackDetector rollback = TestNode.rollbackDetector(home, new InMemoryJournal());
         ClusterConfig config = ClusterConfig.of(1, home, Durability.BATCH);
         ReplicaStorage storage =
                 new ReplicaStorage(

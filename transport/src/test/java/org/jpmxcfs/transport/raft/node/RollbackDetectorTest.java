@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.raft.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -122,12 +123,24 @@ class RollbackDetectorTest {
 
     @Test
     void shouldDoubtAnOlderCopyAfterAPowerCut() throws IOException {
-        // given a start with ten entries
+        // given a start with ten entries, after an orderly stop
+        before.stopped();
         open(journal(VOTE, 10));
         Files.delete(inMemory());
 
         // when, then
         assertTrue(open(afterPowerCut(VOTE, 9)).isDoubtful());
+    }
+
+    /** Entries that a killed process has left may still be lost. */
+    @Test
+    void shouldTrustTheSameDirectoryAfterAKillAndAPowerCut() throws IOException {
+        Journal unsynced = journal(VOTE, 10);
+        open(unsynced);
+        Files.delete(inMemory());
+
+        assertEquals(0, unsynced.syncedIndex());
+        assertFalse(open(afterPowerCut(VOTE, 9)).isDoubtful());
     }
 
     @Test
