@@ -19,15 +19,35 @@ record DatabaseOpening(Path file) {
         if (DatabaseFiles.shape(file) != Shape.DATABASE) {
             create();
         }
-        SqliteConnections.change(
-                file,
-                connection -> {
-                    SqliteConnections.begin(connection);
-                    prepareTables(connection);
-                    SqliteConnections.commit(connection);
-                });
+        if (!isLeftOpen()) {
+            SqliteConnections.change(
+                    file,
+                    connection -> {
+                        SqliteConnections.begin(connection);
+                        prepareTables(connection);
+                        SqliteConnections.commit(connection);
+                    });
+        }
         DatabaseFiles.makePrivate(file); // only now is it known to be ours
         return SqliteConnections.read(file, DatabasePosition::read);
+    }
+
+    /**
+     * Whether a killed process has left the file with a log, and with all our tables; checks it if
+     * so. A connection that may write would copy that log when it closes, with two syncs.
+     */
+    private boolean isLeftOpen() throws StoreException {
+        return DatabaseFiles.hasLog(file)
+                && SqliteConnections.read(
+                        file,
+                        connection -> {
+                            if (Schema.kind(connection) != Schema.Kind.OURS) {
+                                return false;
+                            }
+                            requireRoot(connection);
+                            verifyOurs(connection);
+                            return Schema.hasCheckpointedIndex(connection);
+                        });
     }
 
     /**

@@ -42,6 +42,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private boolean closed;
     private DatabaseRepair repair; // null if repairs are not enabled
     private volatile boolean isCheckpointed; // the database file alone is complete
+    private volatile boolean isWriting;
     private volatile long writtenBytes;
     private volatile DatabasePosition state;
 
@@ -117,6 +118,11 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      */
     public boolean isCheckpointed() {
         return isCheckpointed;
+    }
+
+    /** Whether a write is under way, for which other methods would wait. Any thread. */
+    public boolean isWriting() {
+        return isWriting;
     }
 
     /** Bytes written to the file and the log beside it since this was opened. */
@@ -207,6 +213,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         if (closed) { // a new writer would leave a log beside the file that pmxcfs may have by now
             throw new StoreException(Reason.FAILED, file + " is closed");
         }
+        isWriting = true;
         try {
             work.run();
         } catch (SQLException e) {
@@ -214,6 +221,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             throw StoreException.of(file, e);
         } finally {
             writeDetector.written();
+            isWriting = false;
         }
     }
 

@@ -11,6 +11,7 @@ import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +93,11 @@ public final class DataDirectoryWatch implements AutoCloseable {
                 journal.resume(); // a check that ran beside a repair may have been too late
                 lock.completeNote();
                 owner.restoreMembership();
-                materializer.store().repairIfTouched();
+                SqliteStore store = materializer.store();
+                // A write has just made this check, and may take long on a busy disk.
+                if (!store.isWriting() || !store.isInPlace()) {
+                    store.repairIfTouched();
+                }
             } else {
                 restore();
             }

@@ -90,6 +90,14 @@ public final class DatabaseFingerprint {
                 && reachedNames().stream().allMatch(name -> name.startsWith(journal + "."));
     }
 
+    /** Whether the records say that a database with this entry is in use, or was at a kill. */
+    boolean isOpenWith(UUID journal, long index) {
+        long recorded = appliedIndex(journal);
+        return read().equals(openLine(journal, recorded))
+                && recorded <= index
+                && reachedNames().equals(List.of(journal + "." + recorded));
+    }
+
     /** As {@link #appliedIndex}, but not taken back by a backup that was unpacked here. */
     long reachedIndex(UUID journal) {
         String prefix = journal + ".";

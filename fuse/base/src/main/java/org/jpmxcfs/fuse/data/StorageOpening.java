@@ -8,10 +8,12 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.machine.ReportPosition;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.MaterializerConfig;
@@ -55,9 +57,11 @@ record StorageOpening(
         } else {
             startWithoutJournal(store);
         }
+        JournalConfig settled = examination.journalConfig().withCoveredIndex(checkedIndex);
         ChronicleJournal journal =
-                ChronicleJournal.open(
-                        examination.journalConfig().withCoveredIndex(checkedIndex), clock);
+                isAsLeft(store)
+                        ? ChronicleJournal.resume(settled, clock)
+                        : ChronicleJournal.open(settled, clock);
         try {
             // What is recorded of a lost entry must not apply to the next entry with its index.
             new HistoryIndexer(data.journal(), data.base()).dropAfter(journal.lastIndex());
@@ -86,13 +90,32 @@ record StorageOpening(
             journal.setSyncRule(materializer.syncRule());
             // Until another tree is in place, the record describes the file that it replaces.
             if (store.file().equals(data.database())) {
-                fingerprint.recordReached(journal.id(), store.position().appliedIndex());
+                recordOpened(journal.id(), store);
                 materializer.onCheckpoint(index -> fingerprint.recordReached(journal.id(), index));
             }
             return new Recovery.Opened(journal, materializer, fingerprint::recordClosed);
         } catch (IOException | RuntimeException e) {
             closeAfter(journal, e);
             throw e;
+        }
+    }
+
+    /**
+     * Whether the last daemon has left these files, so that no lost entry's place is used again.
+     */
+    private boolean isAsLeft(SqliteStore store) {
+        return store.file().equals(data.database())
+                && examination.verdict().action() == DataVerdict.Action.CONTINUE
+                && examination.verdict().missing().isEmpty();
+    }
+
+    /**
+     * After a kill, the last commit may not be synced. If it were recorded, a power failure would
+     * make the database look like an older copy. The record of the killed daemon still holds.
+     */
+    private void recordOpened(UUID journal, SqliteStore store) throws IOException {
+        if (!fingerprint.isOpenWith(journal, store.position().appliedIndex())) {
+            fingerprint.recordReached(journal, store.sync());
         }
     }
 
