@@ -90,7 +90,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     // Used only by the thread, except for volatile fields.
     private AuditChain chain; // null before the first run
-    private KnownHashes known;
+    private volatile KnownHashes known; // likewise
     private Long advancedNanos; // when the chain was continued; null before the first time
     private Long savedNanos; // when the known hashes were stored; null before the first time
     private Long loggedNanos; // when the newest hash was logged; null before the first time
@@ -441,6 +441,18 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                                                         .equals(KnownHashes.archiveOf(nodeName))
                                                 || reported.head().journal().equals(journal.id())))
                 .forEach(known::add);
+    }
+
+    /** Prepares a restart without {@link #close}. The next daemon continues the chain. */
+    public void leave() {
+        KnownHashes present = known;
+        try {
+            if (present != null && !present.all().isEmpty()) {
+                present.pass();
+            }
+        } catch (IOException e) {
+            LOG.warn("the newest hashes of other nodes are forgotten: {}", FailureText.of(e));
+        }
     }
 
     @Override

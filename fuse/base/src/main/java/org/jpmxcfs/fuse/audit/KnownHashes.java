@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.audit;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,6 +32,9 @@ public final class KnownHashes {
     public static final String ARCHIVE_PREFIX = "archive:";
 
     private static final String FILE = "known.json";
+
+    /** What a daemon knew at its restart. It is not synced, so a power failure may damage it. */
+    private static final String PASSED_FILE = "known.passed.json";
 
     /** Hours of a week, and the one that has begun. Older hashes are reduced to one a day. */
     private static final int HOURS_MAX = 7 * 24 + 1;
@@ -93,14 +97,22 @@ public final class KnownHashes {
 
     public static KnownHashes of(DataDirectory data) throws IOException {
         KnownHashes hashes = new KnownHashes(AuditChain.directoryIn(data.journal()).resolve(FILE));
-        if (Files.exists(hashes.file)) {
-            Optional<Stored> stored = StatusJson.findIn(hashes.file, Stored.class);
-            hashes.isDamaged = stored.isEmpty();
+        hashes.isDamaged = !hashes.addAll(hashes.file);
+        hashes.addAll(hashes.file.resolveSibling(PASSED_FILE));
+        return hashes;
+    }
+
+    /** Returns false if the file is damaged. */
+    private boolean addAll(Path source) throws IOException {
+        try {
+            Optional<Stored> stored = StatusJson.findIn(source, Stored.class);
             stored.map(Stored::known).orElse(List.of()).stream()
                     .filter(known -> known != null && known.isWhole())
-                    .forEach(hashes::add);
+                    .forEach(this::add);
+            return stored.isPresent();
+        } catch (NoSuchFileException none) {
+            return true;
         }
-        return hashes;
     }
 
     /** The file, if it is damaged. No hash is known then. */
@@ -124,7 +136,7 @@ public final class KnownHashes {
     }
 
     /** Adds a hash, in the place of an earlier one of the same hour. */
-    void add(Known known) {
+    synchronized void add(Known known) {
         hasNewNode |= !hasSeriesOf(known);
         byHour.merge(
                 known.key() + "\t%010d".formatted(known.hour()),
@@ -140,7 +152,7 @@ public final class KnownHashes {
     }
 
     /** All hashes; those of one journal, as remembered by one node, oldest first. */
-    public List<Known> all() {
+    public synchronized List<Known> all() {
         return List.copyOf(byHour.values());
     }
 
@@ -169,7 +181,7 @@ public final class KnownHashes {
      * counted in hours and days of which there is a hash, for each node that remembers them. So a
      * clock that was wrong for a while makes nothing old.
      */
-    private void thin() {
+    private synchronized void thin() {
         Map<String, TreeSet<Long>> hours = new HashMap<>();
         Map<String, TreeSet<Long>> days = new HashMap<>();
         for (Known known : byHour.values()) {
@@ -204,5 +216,11 @@ public final class KnownHashes {
         thin();
         hasNewNode = false;
         DurableFiles.replace(file, StatusJson.bytes(new Stored(all())));
+        Files.deleteIfExists(file.resolveSibling(PASSED_FILE));
+    }
+
+    /** Leaves the hashes to the next daemon without a sync. Any thread. */
+    void pass() throws IOException {
+        Files.write(file.resolveSibling(PASSED_FILE), StatusJson.bytes(new Stored(all())));
     }
 }

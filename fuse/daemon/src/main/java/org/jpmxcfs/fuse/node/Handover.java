@@ -126,6 +126,11 @@ final class Handover {
         }
     }
 
+    /** Whether the mount outlives a kill of this process. */
+    boolean isProtected() {
+        return isKept;
+    }
+
     /** Lets the mount end if this process is killed. */
     void discard() {
         if (isKept) {
@@ -174,6 +179,10 @@ final class Handover {
             if (passed.isPresent()) {
                 write(waiting, passed.get());
                 return isKept || ServiceNotice.keep(mount.descriptor());
+            }
+            if (isKept) {
+                LOG.info("a file operation is still unanswered after 5 s: the next daemon has it");
+                Libc.exit(0); // at once: stopping the engine would answer it with an error
             }
             LOG.warn(
                     "the mount is not handed over to the next daemon: a file operation is still unanswered after 5 s");

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.libc.ResidentMemory;
+import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FileTree;
@@ -83,6 +84,7 @@ public final class Node extends NodePart implements Mounted {
         storage.open(progress);
         mount.ifPresent(at -> at.follow(storage.tree().listeners()));
         engine = started(new NodeEngine(config, storage, this::note));
+        started(() -> endIfRestarting(storage));
         if (engine.isSingle()) {
             OtherNodes others = new OtherNodes(storage.tree(), Names.ofText(config.nodeName()));
             others.lines().forEach(this::note);
@@ -141,6 +143,20 @@ public final class Node extends NodePart implements Mounted {
         notices.add(paragraph);
     }
 
+    /**
+     * Ends the process like a kill if systemd is about to start the next daemon, for which clients
+     * wait by now. Closing the storage takes a dozen syncs, which is minutes on a busy disk, and
+     * the next daemon needs none of them.
+     */
+    private void endIfRestarting(NodeStorage storage) {
+        if (ServiceJobs.isRestarting()) {
+            engine.leave();
+            storage.leave();
+            mount.ifPresent(NodeMount::close);
+            Libc.exit(0);
+        }
+    }
+
     /** Another process owns the data directory: a clean stop would write to its files. */
     private void evicted() {
         mount.ifPresent(NodeMount::detach);
@@ -176,11 +192,17 @@ public final class Node extends NodePart implements Mounted {
         }
     }
 
-    /** Stops all parts; what was acknowledged is on stable storage then. */
+    /**
+     * Stops all parts; what was acknowledged is on stable storage then. At a restart of the
+     * service, this ends the process instead.
+     */
     @Override
     public void close() {
         closing.countDown();
-        if (engine != null) {
+        // Calls that the next daemon would take over need not be ended with an error.
+        boolean areCallsKept =
+                mount.filter(NodeMount::outlivesKill).isPresent() && ServiceJobs.isRestarting();
+        if (engine != null && !areCallsKept) {
             engine.sequencer().prepareStop();
         }
         super.close();

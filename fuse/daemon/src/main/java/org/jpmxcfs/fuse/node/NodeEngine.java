@@ -93,6 +93,7 @@ final class NodeEngine extends NodePart
     private final Object restoring = new Object(); // its files, while it is a member
     private volatile Ordering ordering;
     private volatile Runnable beforeNextEngine = () -> {};
+    private volatile boolean isLeaving;
 
     /** It takes no changes before {@link #begin}. */
     NodeEngine(NodeConfig config, NodeStorage storage, Consumer<String> notices)
@@ -105,7 +106,7 @@ final class NodeEngine extends NodePart
         membership = new AtomicReference<>(MemberList.single(config.nodeName()));
         entries = new StatusEntries(nodeName(), () -> System.nanoTime() / NANOS_PER_SECOND);
         ordering = newOrdering(mode, member);
-        started(() -> ordering.close());
+        started(this::stopOrdering);
         sequencer = new ReplaceableSequencer(ordering.sequencer());
         metrics =
                 config.services().isMeasured()
@@ -218,6 +219,20 @@ final class NodeEngine extends NodePart
                                                 + " 'ADDRESS {}' to /etc/hosts",
                                         nodeName(),
                                         nodeName()));
+    }
+
+    /** Stops as {@link #close} does, for a process that then ends as if it were killed. */
+    void leave() {
+        isLeaving = true;
+        close();
+    }
+
+    private void stopOrdering() {
+        if (isLeaving) {
+            ordering.leave();
+        } else {
+            ordering.close();
+        }
     }
 
     // --- for the other parts --------------------------------------------------------------------

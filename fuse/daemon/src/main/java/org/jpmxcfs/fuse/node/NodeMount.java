@@ -85,6 +85,11 @@ final class NodeMount implements AutoCloseable {
         return mount != null;
     }
 
+    /** Whether the next daemon would carry out the calls that wait if this one were killed. */
+    boolean outlivesKill() {
+        return handover.isProtected();
+    }
+
     /** The group that may read the files. */
     int gid() {
         return gid;

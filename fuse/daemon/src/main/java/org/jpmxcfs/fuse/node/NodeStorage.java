@@ -42,6 +42,7 @@ import org.jpmxcfs.fuse.retention.HistoryReach;
 import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.SyncStatus;
@@ -330,6 +331,16 @@ final class NodeStorage extends NodePart {
     /** Continues the chain of hashes from now on. */
     void beginAudit(AuditTrail.Node node) {
         tree().listeners().add(audit.start(node));
+    }
+
+    /** Prepares the end of the process without {@link #close}; the next daemon resumes. */
+    void leave() {
+        audit.leave();
+        try {
+            journal.leave();
+        } catch (JournalException e) {
+            LOG.warn("while stopping: {}", e.getMessage());
+        }
     }
 
     // --- status ---------------------------------------------------------------------------------

@@ -62,7 +62,7 @@ public final class LoopDisk implements AutoCloseable {
     /**
      * Makes one of this many bytes and mounts it; where this cannot be done the test is skipped.
      */
-    static LoopDisk make(Kind kind, long bytes, Path image, Path mount) throws IOException {
+    public static LoopDisk make(Kind kind, long bytes, Path image, Path mount) throws IOException {
         kind.require();
         Files.deleteIfExists(image); // who has the old one mounted somewhere keeps that
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
@@ -136,7 +136,7 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     /** From now on nothing reaches the disk, and what no sync has covered is lost. XFS only. */
-    void losePower() {
+    public void losePower() {
         CommandRun.of("xfs_io", "-x", "-c", "shutdown", mount.toString()).requireSuccess();
     }
 
@@ -144,7 +144,7 @@ public final class LoopDisk implements AutoCloseable {
      * After {@link #losePower}: has what had reached it. It is another disk to the kernel, since a
      * container that was started meanwhile keeps the dead one mounted.
      */
-    void regainPower() throws IOException {
+    public void regainPower() throws IOException {
         CommandRun.of("umount", mount.toString()).requireSuccess();
         Path copy = image.resolveSibling(image.getFileName() + ".copy");
         CommandRun.of("cp", "--sparse=always", image.toString(), copy.toString()).requireSuccess();

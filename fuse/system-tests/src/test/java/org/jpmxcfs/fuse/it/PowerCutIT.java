@@ -85,15 +85,21 @@ class PowerCutIT {
         for (int cut = 1; cut <= CUTS; cut++) {
             boolean always = cut % 2 == 1;
             // when
+            if (cut % 4 < 2) { // the cut then meets a resumed segment and database
+                daemon.killForeground();
+                start(always ? "always" : "batch");
+            }
             long startNanos = System.nanoTime();
             long windowMillis = loadAndCut();
             long cutMillis = millisSince(startNanos);
             daemon.killForeground();
             disk.regainPower();
             long mountedMillis = millisSince(startNanos);
-            // After two cuts each, Chronicle's appender and that of ZFS and btrfs take turns.
-            daemon.setEnvironment(
-                    "JPMXCFS_JAVA_OPTS", "-Djpmxcfs.journal.plain=" + (cut / 2 % 2 == 1));
+            // After two cuts each, Chronicle's appender, the appender of ZFS and btrfs, and the
+            // system calls of a busy disk take turns.
+            int way = cut / 2 % 3;
+            daemon.setEnvironment("JPMXCFS_JAVA_OPTS", "-Djpmxcfs.journal.plain=" + (way == 1));
+            daemon.setEnvironment("JPMXCFS_TEST_DISK_BUSY", Boolean.toString(way == 2));
             boot(always ? "batch" : "always");
             long bootedMillis = millisSince(startNanos);
             // then
@@ -165,6 +171,10 @@ class PowerCutIT {
     /** Starts the daemon as after a new start of the machine. */
     private void boot(String durability) throws IOException {
         Files.writeString(daemon.beside("boot-id"), UUID.randomUUID().toString());
+        start(durability);
+    }
+
+    private void start(String durability) throws IOException {
         daemon.startInForeground(
                 "--durability=" + durability,
                 "--sync-window=" + LONG_WINDOW_MILLIS + "ms",

@@ -52,6 +52,16 @@ public record ServiceJobs(Map<String, String> types) {
         }
     }
 
+    /** Whether this process is the service's, and systemd is about to start the next one. */
+    public static boolean isRestarting() {
+        try {
+            return ServiceNotice.isService() && list().isRestart();
+        } catch (IOException e) {
+            LOG.warn("it is unknown whether the service is restarted: {}", e.getMessage());
+            return false;
+        }
+    }
+
     /** The present jobs. */
     public static ServiceJobs list() throws IOException {
         return of(ask("list-jobs", "--no-legend", "--full"));

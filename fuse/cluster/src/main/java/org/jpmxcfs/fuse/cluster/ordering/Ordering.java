@@ -112,7 +112,12 @@ public interface Ordering extends AutoCloseable {
 
     OrderStatus status();
 
-    /** Stops within some seconds. */
+    /** As {@link #close}, for a process that then ends as if it were killed: it syncs nothing. */
+    default void leave() {
+        close();
+    }
+
+    /** Stops within some seconds, unless a write to the disk takes longer. */
     @Override
     void close();
 }

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.MemberReport;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -246,9 +247,20 @@ public final class ClusterMember extends ClusterOrdering {
                 && 2 * failed < others.size() + 1;
     }
 
-    /** Hands leadership over where possible, then stops; waits for a write that is under way. */
     @Override
     public void close() {
+        leave();
+        try {
+            journal.sync(journal.lastIndex()); // a power failure must not take it behind the record
+            rollback.stopped();
+        } catch (JournalException e) {
+            LOG.debug("the next start takes this stop for a kill", e);
+        }
+    }
+
+    /** Hands leadership over where possible, then stops; waits for a write that is under way. */
+    @Override
+    public void leave() {
         materializer.tree().listeners().remove(config);
         enrolment.shutdownNow();
         watch.close();
@@ -257,7 +269,6 @@ public final class ClusterMember extends ClusterOrdering {
             sequencer.transferLeadership();
         }
         sequencer.close();
-        rollback.stopped();
         if (links != null) {
             exchange.publishNewQuorum(); // or the others would take the stop for a stall
             links.close();

@@ -1,0 +1,135 @@
+package org.jpmxcfs.fuse.it.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.UUID;
+import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.fuse.it.LoopDisk;
+import org.jpmxcfs.fuse.testing.Checkout;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
+import org.junit.jupiter.api.Test;
+
+/** Between two daemons of one boot, no call waits for a sync. Here no sync ever ends. */
+class HangingSyncsIT {
+    private static final Path SOURCE =
+            Checkout.FUSE.resolve("system-tests/src/test/resources/hanging-syncs.c");
+    private static final long DISK_BYTES = 320L << 20;
+    private static final long SLOW_SYNC_MILLIS = 300;
+
+    @Test
+    void shouldServeAloneAfterARestartAndAKillAndKeepWhatWasSyncedAtAPowerCut() throws Exception {
+        try (Daemon daemon = Daemon.of(HangingSyncsIT.class);
+                LoopDisk disk =
+                        LoopDisk.make(
+                                LoopDisk.Kind.XFS,
+                                DISK_BYTES,
+                                daemon.beside("disk.img"),
+                                daemon.data())) {
+            // given
+            Path bootId = Files.writeString(daemon.beside("boot-id"), UUID.randomUUID().toString());
+            prepare(daemon.with("--boot-id-file=" + bootId));
+            daemon.startInForeground();
+            Files.writeString(
+                    daemon.mount("synced"),
+                    "kept",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.SYNC);
+
+            // when
+            restartAndKill(daemon, daemon::startInForeground);
+            disk.losePower();
+            daemon.kill();
+            disk.regainPower();
+            Files.delete(hanging(daemon));
+            Files.writeString(bootId, UUID.randomUUID().toString());
+            daemon.startInForeground();
+
+            // then
+            assertEquals("kept", Files.readString(daemon.mount("synced")));
+            assertFalse(daemon.foregroundErr().contains("WARN"), daemon::foregroundErr);
+            Files.delete(restartJob(daemon));
+            assertEquals(0, daemon.terminate());
+            daemon.requireIntact();
+        }
+    }
+
+    @Test
+    void shouldServeAsAFollowerAfterARestartAndAKill() throws Exception {
+        try (Cluster cluster = Cluster.of(HangingSyncsIT.class, 3)) {
+            // given
+            Member follower = cluster.others(cluster.awaitLeader()).get(0);
+            follower.stop();
+            prepare(follower.daemon());
+            follower.start();
+            cluster.awaitQuorate();
+
+            // when
+            restartAndKill(follower.daemon(), follower::start);
+
+            // then
+            cluster.awaitEqual();
+            String log = follower.daemon().foregroundErr();
+            assertFalse(log.contains("older copy"), log);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Start {
+        void run() throws IOException;
+    }
+
+    private static void restartAndKill(Daemon daemon, Start start) throws Exception {
+        Files.createFile(hanging(daemon));
+        Files.writeString(daemon.mount("first"), "before the restart");
+        Until.holds(
+                "a sync hangs",
+                () -> daemon.status().journal().runningSyncMillis() > SLOW_SYNC_MILLIS);
+
+        Files.createFile(restartJob(daemon));
+        assertEquals(0, daemon.terminate());
+        start.run();
+        Files.writeString(daemon.mount("second"), "before the kill");
+        daemon.kill();
+        start.run();
+
+        assertEquals("before the restart", Files.readString(daemon.mount("first")));
+        assertEquals("before the kill", Files.readString(daemon.mount("second")));
+        Files.writeString(daemon.mount("third"), "afterwards");
+    }
+
+    private static void prepare(Daemon daemon) {
+        Prerequisites.requireProgram("cc", "gcc");
+        String library = daemon.beside("hanging-syncs.so").toString();
+        CommandRun.of(
+                        "cc",
+                        "-Wall",
+                        "-Werror",
+                        "-shared",
+                        "-fPIC",
+                        "-o",
+                        library,
+                        SOURCE.toString())
+                .requireSuccess();
+        daemon.asService();
+        daemon.setEnvironment("LD_PRELOAD", library);
+        daemon.setEnvironment("HANGING_SYNCS_FILE", hanging(daemon).toString());
+        daemon.setEnvironment("RESTART_JOB_FILE", restartJob(daemon).toString());
+        // The library cannot intercept the sync of a mapped segment.
+        daemon.setEnvironment("JPMXCFS_JAVA_OPTS", Cluster.SMALL + " -Djpmxcfs.journal.plain=true");
+    }
+
+    private static Path hanging(Daemon daemon) {
+        return daemon.beside("hanging");
+    }
+
+    private static Path restartJob(Daemon daemon) {
+        return daemon.beside("restart-job");
+    }
+}
