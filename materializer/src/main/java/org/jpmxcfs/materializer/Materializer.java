@@ -371,7 +371,12 @@ public final class Materializer implements AutoCloseable {
             return waitNanos;
         }
         try {
-            flush();
+            synchronized (flushLock) {
+                commitPending();
+                if (!flushing.isStopped()) { // a stop need not wait for its three syncs
+                    checkpoint();
+                }
+            }
         } catch (IOException | RuntimeException | Error e) {
             // flushFailed has logged it and set the time of the next attempt.
             LOG.debug("flush failed", e);
@@ -394,14 +399,23 @@ public final class Materializer implements AutoCloseable {
      */
     public void flush() throws IOException {
         synchronized (flushLock) {
-            if (drained != null) {
-                storeDrained(); // the last attempt has failed
-            }
-            drain();
-            if (drained != null) {
-                storeDrained();
-            }
+            commitPending();
             checkpoint();
+        }
+    }
+
+    /** Ends the flushes in the background, and waits for one that is under way, 30 s at most. */
+    public void stopFlushing() {
+        flushing.stop();
+    }
+
+    private void commitPending() throws IOException {
+        if (drained != null) {
+            storeDrained(); // the last attempt has failed
+        }
+        drain();
+        if (drained != null) {
+            storeDrained();
         }
     }
 

@@ -845,6 +845,14 @@ public final class ChronicleJournal implements Journal {
     // --- closing --------------------------------------------------------------------------------
 
     /**
+     * Ends the syncs in the background, and waits for any sync that is under way. Call it shortly
+     * before {@link #leave}.
+     */
+    public void stopSyncing() {
+        sync.stop();
+    }
+
+    /**
      * Prepares the end of this process without {@link #close}, for a successor that will {@link
      * #resume}. It syncs the last entries only if the disk has been quick: a process cannot end
      * during a sync, and the successor syncs them first thing.
@@ -873,7 +881,7 @@ public final class ChronicleJournal implements Journal {
 
     private void closeFiles() throws JournalException {
         try {
-            sync.task.stop();
+            sync.stop();
             if (writer.file() != null && writer.failure().isEmpty()) {
                 writer.appendLast(codec.encodeStopped(lastIndex, frame));
                 sync.syncRecords();

@@ -166,6 +166,13 @@ final class GroupSync {
 
     // --- the background thread ------------------------------------------------------------------
 
+    /** Ends that thread, and waits for a sync that is under way on any thread. */
+    void stop() {
+        task.stop();
+        lock.lock();
+        lock.unlock();
+    }
+
     /** Must be called after each append, with its last entry and the number of its entries. */
     void appended(long index, long count) {
         if (unsyncedSinceNanos == 0 || index - count == syncedIndex) {

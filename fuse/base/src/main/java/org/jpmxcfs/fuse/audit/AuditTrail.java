@@ -445,6 +445,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     /** Prepares a restart without {@link #close}. The next daemon continues the chain. */
     public void leave() {
+        task.stop();
         KnownHashes present = known;
         try {
             if (present != null && !present.all().isEmpty()) {

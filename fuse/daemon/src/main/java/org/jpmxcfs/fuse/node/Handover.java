@@ -139,12 +139,14 @@ final class Handover {
         }
     }
 
-    /** Ends a mount, or leaves it to the next process if there is about to be one. */
-    void end(Mount mount) {
-        if (!(mount instanceof KernelMount kernel && isNextComing() && isPassed(kernel))) {
-            discard();
-            mount.close();
+    /** Ends a mount, or returns true and leaves it to the next process, if one is about to come. */
+    boolean end(Mount mount) {
+        if (mount instanceof KernelMount kernel && isNextComing() && isPassed(kernel)) {
+            return true;
         }
+        discard();
+        mount.close();
+        return false;
     }
 
     /** Whether systemd restarts the service, and nothing is known to hold that up. */
@@ -173,10 +175,10 @@ final class Handover {
         if (!mount.isAttached()) {
             return false; // the guard would not find it
         }
-        MountGuard.leave();
         try {
             Optional<byte[]> passed = mount.pass();
             if (passed.isPresent()) {
+                MountGuard.leave();
                 write(waiting, passed.get());
                 return isKept || ServiceNotice.keep(mount.descriptor());
             }

@@ -35,6 +35,7 @@ public final class Node extends NodePart implements Mounted {
     private final CountDownLatch closing = new CountDownLatch(1);
     private Optional<NodeMount> mount = Optional.empty();
     private volatile NodeEngine engine;
+    private volatile boolean isRestart; // the stop began as part of one
 
     private Node(NodeConfig config) {
         this.config = config;
@@ -106,7 +107,7 @@ public final class Node extends NodePart implements Mounted {
                 started(
                         new NodeServices(
                                 config, startMillis, storage, engine, processes, this::note));
-        services.start(mount);
+        services.start(mount, () -> prepareRestart(storage));
         // Work that reads the journal must not delay clients: it begins after the mount and ends
         // before it.
         started(storage.retention()).start();
@@ -143,13 +144,24 @@ public final class Node extends NodePart implements Mounted {
         notices.add(paragraph);
     }
 
+    /** Waits for the syncs of an election and of the background while clients are still served. */
+    private void prepareRestart(NodeStorage storage) {
+        if (isRestart) {
+            engine.ordering().prepareLeave();
+            storage.prepareLeave();
+        }
+    }
+
     /**
      * Ends the process like a kill if systemd is about to start the next daemon, for which clients
      * wait by now. Closing the storage takes a dozen syncs, which is minutes on a busy disk, and
      * the next daemon needs none of them.
      */
     private void endIfRestarting(NodeStorage storage) {
-        if (ServiceJobs.isRestarting()) {
+        // An administrator may have replaced the restart by a stop meanwhile.
+        if (isRestart
+                && (mount.filter(NodeMount::isHandedOver).isPresent()
+                        || ServiceJobs.isRestarting())) {
             engine.leave();
             storage.leave();
             mount.ifPresent(NodeMount::close);
@@ -199,9 +211,9 @@ public final class Node extends NodePart implements Mounted {
     @Override
     public void close() {
         closing.countDown();
+        isRestart = isRestart || ServiceJobs.isRestarting();
         // Calls that the next daemon would take over need not be ended with an error.
-        boolean areCallsKept =
-                mount.filter(NodeMount::outlivesKill).isPresent() && ServiceJobs.isRestarting();
+        boolean areCallsKept = isRestart && mount.filter(NodeMount::outlivesKill).isPresent();
         if (engine != null && !areCallsKept) {
             engine.sequencer().prepareStop();
         }

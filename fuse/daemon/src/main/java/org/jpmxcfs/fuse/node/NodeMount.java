@@ -38,6 +38,7 @@ final class NodeMount implements AutoCloseable {
     private Optional<MissedChanges> missed = Optional.empty();
     private volatile Mount mount; // null before it is mounted
     private volatile boolean isEnding; // by this process
+    private volatile boolean isHandedOver;
 
     /**
      * Makes sure that the node can be mounted.
@@ -88,6 +89,11 @@ final class NodeMount implements AutoCloseable {
     /** Whether the next daemon would carry out the calls that wait if this one were killed. */
     boolean outlivesKill() {
         return handover.isProtected();
+    }
+
+    /** Whether it waits for the next daemon. */
+    boolean isHandedOver() {
+        return isHandedOver;
     }
 
     /** The group that may read the files. */
@@ -168,7 +174,7 @@ final class NodeMount implements AutoCloseable {
                 mounting.binding());
         return () -> {
             isEnding = true;
-            handover.end(mount);
+            isHandedOver = handover.end(mount);
         };
     }
 

@@ -211,8 +211,12 @@ final class NodeServices extends NodePart {
         }
     }
 
-    /** Starts all services; the mount answers when this returns. */
-    void start(Optional<NodeMount> mount) throws IOException {
+    /**
+     * Starts all services; the mount answers when this returns.
+     *
+     * @param lastWhileServing runs at a stop, just before the clients are no longer served
+     */
+    void start(Optional<NodeMount> mount, Runnable lastWhileServing) throws IOException {
         started(trials);
         if (mount.isPresent()) {
             serveFiles(mount.get());
@@ -232,6 +236,7 @@ final class NodeServices extends NodePart {
             started(tools.get()::stopServing);
             started(mount.get().runFiles()::stopping);
         }
+        started(lastWhileServing::run);
         storage.tree().listeners().add(changes);
         started(history).start(); // it stops first, while the mount still answers
     }

@@ -333,9 +333,15 @@ final class NodeStorage extends NodePart {
         tree().listeners().add(audit.start(node));
     }
 
+    /** Ends the syncs in the background, since a process cannot end during one. */
+    void prepareLeave() {
+        audit.leave();
+        materializer.stopFlushing();
+        journal.stopSyncing();
+    }
+
     /** Prepares the end of the process without {@link #close}; the next daemon resumes. */
     void leave() {
-        audit.leave();
         try {
             journal.leave();
         } catch (JournalException e) {

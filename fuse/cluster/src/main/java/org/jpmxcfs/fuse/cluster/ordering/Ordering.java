@@ -112,6 +112,9 @@ public interface Ordering extends AutoCloseable {
 
     OrderStatus status();
 
+    /** Passes on a role of this node that others depend on, while it still serves its clients. */
+    default void prepareLeave() {}
+
     /** As {@link #close}, for a process that then ends as if it were killed: it syncs nothing. */
     default void leave() {
         close();

@@ -258,16 +258,21 @@ public final class ClusterMember extends ClusterOrdering {
         }
     }
 
+    @Override
+    public void prepareLeave() {
+        // Where the cluster has decided to use another engine, this one needs no further leader.
+        if (links != null && !materializer.tree().isSealed()) {
+            sequencer.transferLeadership();
+        }
+    }
+
     /** Hands leadership over where possible, then stops; waits for a write that is under way. */
     @Override
     public void leave() {
         materializer.tree().listeners().remove(config);
         enrolment.shutdownNow();
         watch.close();
-        // Where the cluster has decided to use another engine, this one needs no further leader.
-        if (links != null && !materializer.tree().isSealed()) {
-            sequencer.transferLeadership();
-        }
+        prepareLeave();
         sequencer.close();
         if (links != null) {
             exchange.publishNewQuorum(); // or the others would take the stop for a stall
