@@ -19,35 +19,39 @@ record DatabaseOpening(Path file) {
         if (DatabaseFiles.shape(file) != Shape.DATABASE) {
             create();
         }
-        if (!isLeftOpen()) {
-            SqliteConnections.change(
-                    file,
-                    connection -> {
-                        SqliteConnections.begin(connection);
-                        prepareTables(connection);
-                        SqliteConnections.commit(connection);
-                    });
+        if (DatabaseFiles.hasLog(file)) {
+            changeKeepingOurLog();
+        } else {
+            change();
         }
         DatabaseFiles.makePrivate(file); // only now is it known to be ours
         return SqliteConnections.read(file, DatabasePosition::read);
     }
 
+    private void change() throws StoreException {
+        SqliteConnections.change(
+                file,
+                connection -> {
+                    SqliteConnections.begin(connection);
+                    prepareTables(connection);
+                    SqliteConnections.commit(connection);
+                });
+    }
+
     /**
-     * Whether a killed process has left the file with a log, and with all our tables; checks it if
-     * so. A connection that may write would copy that log when it closes, with two syncs.
+     * The last connection copies the log when it closes, with two syncs, unless it only reads. The
+     * start after a kill must not wait for those. Tables that are added must reach the file itself.
      */
-    private boolean isLeftOpen() throws StoreException {
-        return DatabaseFiles.hasLog(file)
-                && SqliteConnections.read(
-                        file,
-                        connection -> {
-                            if (Schema.kind(connection) != Schema.Kind.OURS) {
-                                return false;
-                            }
-                            requireRoot(connection);
-                            verifyOurs(connection);
-                            return Schema.hasCheckpointedIndex(connection);
-                        });
+    private void changeKeepingOurLog() throws StoreException {
+        try (Connection last = SqliteConnections.reader(file)) {
+            if (Schema.kind(last) == Schema.Kind.OURS) {
+                change();
+                return;
+            }
+        } catch (SQLException e) {
+            throw StoreException.of(file, e);
+        }
+        change();
     }
 
     /**
