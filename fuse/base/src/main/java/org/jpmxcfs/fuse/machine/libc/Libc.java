@@ -28,6 +28,7 @@ public final class Libc {
     private static final long SIG_IGN = 1;
     private static final int SIGURG = 23; // unused elsewhere, and ignored by default
     private static final int MNT_DETACH = 2;
+    private static final int MADV_NOHUGEPAGE = 15;
     static final int AT_FDCWD = -100;
     private static final int RENAME_EXCHANGE = 2;
     private static final int O_RDWR = 2;
@@ -341,6 +342,11 @@ public final class Libc {
             isInterruptible = true;
         }
         FUNCTIONS.tgkill(FUNCTIONS.getpid(), thread, SIGURG);
+    }
+
+    /** Lets a mapping take memory page by page, also on a host that always uses huge pages. */
+    public static void avoidHugePages(long address, long bytes) {
+        FUNCTIONS.madvise(address, bytes, MADV_NOHUGEPAGE); // fails if the kernel has none
     }
 
     /** Lets this process and its future children survive Ctrl-C and the loss of the terminal. */

@@ -4,16 +4,26 @@ import com.kenai.jffi.MemoryIO;
 import com.kenai.jffi.PageManager;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jpmxcfs.fuse.machine.libc.Libc;
 
 /**
- * Memory outside the heap at a fixed address. Unlike {@link ByteBuffer#allocateDirect}, it is not
- * cleared, so pages that are never used take no memory.
+ * Memory outside the heap at a fixed address.
+ *
+ * <p>A large buffer is a mapping of its own, so only the pages that are used take memory, and only
+ * until it is freed. {@link ByteBuffer#allocateDirect} would touch all pages to clear them. So does
+ * {@link MemoryIO#allocateMemory}, which calls calloc even if it is told not to clear.
  */
 final class NativeBuffer {
     /** The size of a page: 4 KiB on amd64; 4, 16 or 64 KiB on arm64. */
     static final int PAGE_BYTES = (int) PageManager.getInstance().pageSize();
 
+    /** Smaller buffers come from malloc, which needs no system call. */
+    private static final int MAPPED_BYTES_MIN = 64 << 10;
+
+    private static final long MAP_FAILED = -1;
+
     private static final MemoryIO MEMORY = MemoryIO.getInstance();
+    private static final PageManager PAGES = PageManager.getInstance();
 
     private final long address;
     private final ByteBuffer memory; // creating it is a call of JNI
@@ -25,11 +35,27 @@ final class NativeBuffer {
 
     /** Allocates {@code size} bytes. */
     static NativeBuffer allocate(int size) {
-        long address = MEMORY.allocateMemory(size, false);
+        long address = size < MAPPED_BYTES_MIN ? MEMORY.allocateMemory(size, false) : map(size);
         if (address == 0) {
             throw new OutOfMemoryError("no native memory for " + size + " bytes");
         }
         return new NativeBuffer(address, size);
+    }
+
+    /** Returns 0 if there is no memory. */
+    private static long map(int size) {
+        long address =
+                PAGES.allocatePages(
+                        pageCount(size), PageManager.PROT_READ | PageManager.PROT_WRITE);
+        if (address == 0 || address == MAP_FAILED) {
+            return 0;
+        }
+        Libc.avoidHugePages(address, size); // neighbours merge into a mapping that has room for one
+        return address;
+    }
+
+    private static int pageCount(int size) {
+        return (size + PAGE_BYTES - 1) / PAGE_BYTES;
     }
 
     long address() {
@@ -52,6 +78,10 @@ final class NativeBuffer {
 
     /** Frees the memory, which nothing may use any more. */
     void free() {
-        MEMORY.freeMemory(address);
+        if (size() < MAPPED_BYTES_MIN) {
+            MEMORY.freeMemory(address);
+        } else {
+            PAGES.freePages(address, pageCount(size()));
+        }
     }
 }
