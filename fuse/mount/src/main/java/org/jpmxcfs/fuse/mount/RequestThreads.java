@@ -1,12 +1,15 @@
 package org.jpmxcfs.fuse.mount;
 
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.ops.WaitingWrites;
@@ -29,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * <p>If every change waits, two threads have a turn, so that the changes of a single client wake no
  * other thread. If the binding itself waits, as libfuse does for a path, more threads have one, and
  * each returns it before it answers.
+ *
+ * <p>The thread that became spare last gets the next turn. So a burst reuses its threads, and those
+ * that a smaller load does not need stay spare until they end.
  */
 public final class RequestThreads {
     private static final Logger LOG = LoggerFactory.getLogger(RequestThreads.class);
@@ -37,8 +43,14 @@ public final class RequestThreads {
     private static final int COUNT_MAX =
             RaftSettings.REQUEST_COUNT_MAX + WaitingWrites.COUNT_MAX + 256;
 
-    /** How many threads without a turn are kept; a burst of requests leaves more behind. */
+    /** How many spare threads are kept for ever; a burst of requests leaves more behind. */
     private static final int SPARE_MAX = 4;
+
+    /**
+     * How long the others are kept. A cluster answers many changes at once, and their clients send
+     * the next ones at once. A new thread for each would cost more than the change.
+     */
+    private static final long SPARE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private static final int TURNS_OF_WAITING_BINDING = 4;
 
@@ -48,6 +60,7 @@ public final class RequestThreads {
     private final Path mountPoint;
     private final int turnsMax;
     private final boolean isBindingWaiting;
+    private final long spareNanosMax;
     private final ThreadLocal<Worker> current = new ThreadLocal<>();
     private final CountDownLatch gone = new CountDownLatch(1); // the last thread has ended
     private volatile StallWatch<Worker> watch; // null unless it has started with a single turn
@@ -61,13 +74,14 @@ public final class RequestThreads {
     private int startCount; // numbers the threads
     private int count; // with those that are about to run
     private int turns; // threads that have one
-    private int spare; // threads that wait for one
+    private final Deque<Worker> spare = new ArrayDeque<>(); // they wait for one; the newest first
 
     /** One of the threads. */
     private static final class Worker {
+        final Thread thread = Thread.currentThread();
         final int id = Libc.threadId();
         volatile boolean isReceiving;
-        final AtomicBoolean hasTurn = new AtomicBoolean(); // only the thread itself sets it
+        final AtomicBoolean hasTurn = new AtomicBoolean(); // set by others only while spare
     }
 
     /** Receives and answers the requests of one thread, with buffers of its own. */
@@ -93,18 +107,29 @@ public final class RequestThreads {
      * @param isWaiting whether every change waits for the disk or for other nodes
      */
     public RequestThreads(Path mountPoint, boolean isWaiting) {
-        this(mountPoint, isWaiting ? 2 : 1, false);
+        this(mountPoint, isWaiting, SPARE_NANOS_MAX);
     }
 
-    private RequestThreads(Path mountPoint, int turnsMax, boolean isBindingWaiting) {
+    /** The same with another time after which a surplus thread ends. */
+    RequestThreads(Path mountPoint, boolean isWaiting, long spareNanosMax) {
+        this(mountPoint, isWaiting ? 2 : 1, false, spareNanosMax);
+    }
+
+    private RequestThreads(
+            Path mountPoint, int turnsMax, boolean isBindingWaiting, long spareNanosMax) {
         this.mountPoint = mountPoint;
         this.turnsMax = turnsMax;
         this.isBindingWaiting = isBindingWaiting;
+        this.spareNanosMax = spareNanosMax;
     }
 
     /** Creates threads for a binding that may wait without {@link #passTurn}. */
     public static RequestThreads ofWaitingBinding(Path mountPoint) {
-        return new RequestThreads(mountPoint, TURNS_OF_WAITING_BINDING, true);
+        return ofWaitingBinding(mountPoint, SPARE_NANOS_MAX);
+    }
+
+    static RequestThreads ofWaitingBinding(Path mountPoint, long spareNanosMax) {
+        return new RequestThreads(mountPoint, TURNS_OF_WAITING_BINDING, true, spareNanosMax);
     }
 
     /**
@@ -131,10 +156,10 @@ public final class RequestThreads {
     private void run(Supplier<? extends Receiver> own) {
         Worker worker = new Worker();
         current.set(worker);
-        synchronized (this) {
-            workers.add(worker);
-        }
         try (Receiver receiver = own.get()) {
+            synchronized (this) {
+                workers.add(worker);
+            }
             while (takeTurn(worker)) {
                 worker.isReceiving = true;
                 int size = receiver.receive();
@@ -150,8 +175,6 @@ public final class RequestThreads {
                     end();
                 }
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } finally {
             passTurn();
             if (ended(worker) && watch != null) {
@@ -161,25 +184,41 @@ public final class RequestThreads {
     }
 
     /** Returns false if this thread is to end: enough others are spare, or no more is received. */
-    private boolean takeTurn(Worker worker) throws InterruptedException {
-        if (!worker.hasTurn.get()) {
-            synchronized (this) {
-                if (turns >= turnsMax && spare >= SPARE_MAX) {
-                    return false;
-                }
-                spare++;
-                try {
-                    while (turns >= turnsMax && !isEnded) {
-                        wait();
-                    }
-                } finally {
-                    spare--;
-                }
-                turns++;
+    private boolean takeTurn(Worker worker) {
+        return (worker.hasTurn.get() || takeTurnOrBeSpare(worker) || awaitTurn(worker)) && !isEnded;
+    }
+
+    /** Returns whether a turn was free. */
+    private synchronized boolean takeTurnOrBeSpare(Worker worker) {
+        if (turns >= turnsMax) {
+            spare.addFirst(worker);
+            return false;
+        }
+        turns++;
+        worker.hasTurn.set(true);
+        return true;
+    }
+
+    /** Waits as a spare thread. Returns false if this thread is to end. */
+    private boolean awaitTurn(Worker worker) {
+        long startNanos = System.nanoTime();
+        while (!worker.hasTurn.get() && !isEnded) {
+            Thread.interrupted(); // or parking would return at once; only end() ends these threads
+            long restNanos = spareNanosMax - (System.nanoTime() - startNanos);
+            if (restNanos > 0) {
+                LockSupport.parkNanos(this, restNanos);
+            } else if (removeIfSurplus(worker)) {
+                return false;
+            } else {
+                LockSupport.park(this);
             }
-            worker.hasTurn.set(true);
         }
         return !isEnded;
+    }
+
+    /** Returns false if the thread is among those that are kept, or has just got a turn. */
+    private synchronized boolean removeIfSurplus(Worker worker) {
+        return spare.size() > SPARE_MAX && spare.removeLastOccurrence(worker);
     }
 
     /** Returns the turn of this thread, which is about to wait for something slow. */
@@ -206,20 +245,27 @@ public final class RequestThreads {
     }
 
     private void passTurn(Worker worker) {
-        if (!worker.hasTurn.compareAndSet(true, false)) {
-            return;
+        Worker next = worker.hasTurn.compareAndSet(true, false) ? returnTurn() : null;
+        if (next != null) {
+            LockSupport.unpark(next.thread); // outside the monitor, which that thread soon needs
         }
-        synchronized (this) {
-            turns--;
-            if (turns > 0 || isEnded) {
-                return;
-            }
-            if (spare > 0) {
-                notify();
-            } else if (count < COUNT_MAX) {
-                startAnother();
-            }
+    }
+
+    /** Returns the spare thread that has got the turn, or null. */
+    private synchronized Worker returnTurn() {
+        turns--;
+        if (turns > 0 || isEnded) {
+            return null;
         }
+        Worker next = spare.pollFirst();
+        if (next != null) {
+            turns++;
+            next.hasTurn.set(true);
+        } else if (count == workers.size() && count < COUNT_MAX) {
+            // Otherwise a thread is about to run, which can take long on a busy machine.
+            startAnother();
+        }
+        return next;
     }
 
     private void startAnother() {
@@ -249,7 +295,8 @@ public final class RequestThreads {
     /** Lets no thread receive another request. */
     private synchronized void end() {
         isEnded = true;
-        notifyAll();
+        spare.forEach(worker -> LockSupport.unpark(worker.thread));
+        spare.clear();
     }
 
     /**

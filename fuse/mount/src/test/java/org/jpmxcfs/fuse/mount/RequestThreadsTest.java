@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +33,8 @@ class RequestThreadsTest {
     private static final int THREADS = 2;
     private static final int KEPT_MAX = 8;
     private static final int MOMENT_MILLIS = 10;
+    private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(MOMENT_MILLIS);
+    private static final int BURST_COUNT = 20;
 
     private final BlockingQueue<Integer> requests = new LinkedBlockingQueue<>();
     private final CountDownLatch begun = new CountDownLatch(1);
@@ -35,7 +43,7 @@ class RequestThreadsTest {
     private final AtomicInteger answered = new AtomicInteger();
     private final RequestThreads threads = new RequestThreads(Path.of("/mnt"), true);
 
-    private final class Requests implements RequestThreads.Receiver {
+    private class Requests implements RequestThreads.Receiver {
         @Override
         public int receive() {
             return take(requests);
@@ -129,7 +137,7 @@ class RequestThreadsTest {
     @Tag("slow")
     void shouldReceiveRequestsWhileOthersWait(int waiting) throws Exception {
         for (boolean isWaiting : new boolean[] {true, false}) {
-            RequestThreads many = new RequestThreads(Path.of("/mnt"), isWaiting);
+            RequestThreads many = new RequestThreads(Path.of("/mnt"), isWaiting, MOMENT_NANOS);
             assertReceivingWhileOthersWait(many, many::passTurn, waiting);
         }
     }
@@ -137,7 +145,7 @@ class RequestThreadsTest {
     /** As on a single node whose disk stalls its appends. */
     @Test
     void shouldReceiveRequestsWhileOthersStall() throws Exception {
-        RequestThreads single = new RequestThreads(Path.of("/mnt"), false);
+        RequestThreads single = new RequestThreads(Path.of("/mnt"), false, MOMENT_NANOS);
         assertReceivingWhileOthersWait(single, single::passTurnIfStalled, 3);
     }
 
@@ -145,7 +153,7 @@ class RequestThreadsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 9, 100})
     void shouldReceiveRequestsWhileOthersWaitUnannounced(int waiting) throws Exception {
-        RequestThreads all = RequestThreads.ofWaitingBinding(Path.of("/mnt"));
+        RequestThreads all = RequestThreads.ofWaitingBinding(Path.of("/mnt"), MOMENT_NANOS);
         assertReceivingWhileOthersWait(all, () -> {}, waiting);
     }
 
@@ -210,6 +218,123 @@ class RequestThreadsTest {
         public void close() {
             opened.decrementAndGet();
         }
+    }
+
+    @Test
+    void shouldAnswerABurstWithTheThreadsOfTheLastOne() throws Exception {
+        // given
+        Bursts bursts = new Bursts();
+        bursts.serve(BURST_COUNT);
+        Set<Thread> started = Set.copyOf(bursts.started);
+
+        // when
+        Set<Thread> answering = bursts.serve(BURST_COUNT);
+
+        // then
+        assertEquals(BURST_COUNT, answering.size());
+        assertTrue(started.containsAll(answering));
+        assertTrue(bursts.pool.finish());
+    }
+
+    /** If all took turns, none would be spare for long enough to end. */
+    @Test
+    void shouldLeaveTheThreadsOfABurstSpareUnderASmallerLoad() throws Exception {
+        // given
+        Bursts bursts = new Bursts();
+        bursts.serve(BURST_COUNT);
+
+        // when
+        Set<Thread> answering = new HashSet<>();
+        for (int i = 0; i < 5; i++) {
+            answering.addAll(bursts.serve(3));
+        }
+
+        // then
+        assertTrue(answering.size() <= 4, answering::toString); // one receives while three wait
+        assertTrue(bursts.pool.finish());
+    }
+
+    @Test
+    void shouldStartNoThreadWhileAnotherIsAboutToRun() throws Exception {
+        // given: only the first thread gets to run
+        RequestThreads pool = new RequestThreads(Path.of("/mnt"), false);
+        AtomicInteger startCount = new AtomicInteger();
+        CountDownLatch mayRun = new CountDownLatch(1);
+        CountDownLatch allAnswered = new CountDownLatch(BURST_COUNT);
+        pool.start(
+                0,
+                () -> {
+                    if (startCount.incrementAndGet() > 1) {
+                        await(mayRun);
+                    }
+                    return new Requests() {
+                        @Override
+                        public void answer(int size) {
+                            pool.passTurn();
+                            allAnswered.countDown();
+                        }
+                    };
+                });
+
+        // when
+        requests.addAll(Collections.nCopies(BURST_COUNT, SLOW));
+        allAnswered.await();
+        mayRun.countDown();
+
+        // then
+        assertTrue(pool.finish());
+        assertEquals(2, startCount.get());
+    }
+
+    /** Threads that never end by themselves, and requests that are answered together. */
+    private final class Bursts implements RequestThreads.Receiver {
+        final RequestThreads pool = new RequestThreads(Path.of("/mnt"), true, Long.MAX_VALUE);
+        final Set<Thread> started = ConcurrentHashMap.newKeySet();
+        private final Set<Thread> answering = ConcurrentHashMap.newKeySet();
+        private volatile CountDownLatch received = new CountDownLatch(0);
+
+        Bursts() {
+            pool.start(
+                    0,
+                    () -> {
+                        started.add(Thread.currentThread());
+                        return this;
+                    });
+        }
+
+        /** Returns the threads that have answered, once all that have no turn are spare. */
+        Set<Thread> serve(int count) {
+            answering.clear();
+            received = new CountDownLatch(count);
+            requests.addAll(Collections.nCopies(count, SLOW));
+            await(received);
+            assertTrue(Polling.await(Duration.ofMinutes(1), this::isIdle));
+            return Set.copyOf(answering);
+        }
+
+        private boolean isIdle() {
+            long spareCount =
+                    started.stream()
+                            .filter(thread -> pool.equals(LockSupport.getBlocker(thread)))
+                            .count();
+            return started.size() > BURST_COUNT && spareCount == started.size() - THREADS;
+        }
+
+        @Override
+        public int receive() {
+            return take(requests);
+        }
+
+        @Override
+        public void answer(int size) {
+            pool.passTurn();
+            answering.add(Thread.currentThread());
+            received.countDown();
+            await(received);
+        }
+
+        @Override
+        public void close() {}
     }
 
     @Test
