@@ -76,6 +76,16 @@ public interface Sequencer extends AutoCloseable {
         default void ended(Outcome outcome) {}
 
         /**
+         * The change of this thread waits for others, on a node without a cluster.
+         *
+         * @return what another thread may call for it, in place of {@link #begins} and {@link
+         *     #ended}
+         */
+        default WaitingWatch waits() {
+            return new WaitingWatch() {};
+        }
+
+        /**
          * This thread submits a mutation to a cluster.
          *
          * @return what gets the number of the request, on any thread, before another node can
@@ -83,6 +93,21 @@ public interface Sequencer extends AutoCloseable {
         default LongConsumer submits(Mutation mutation) {
             return number -> {};
         }
+    }
+
+    /** Learns of one change that is stored together with others, which may be refused. */
+    interface WaitingWatch {
+        /**
+         * The mutation is about to be stored. Called again if the write has not taken it.
+         *
+         * @param number of the request, for {@link #carriedOut}; above any version of the state
+         */
+        default void begins(Mutation mutation, long number) {}
+
+        /**
+         * The change is made, which {@link #carriedOut} remembers only for a while. Must not fail.
+         */
+        default void made() {}
     }
 
     /** Sets what learns of each change; ignored beside nodes of pmxcfs. */

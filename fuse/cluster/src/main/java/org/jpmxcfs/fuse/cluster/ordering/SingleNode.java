@@ -18,7 +18,7 @@ public final class SingleNode implements Ordering {
     public SingleNode(String nodeName, Journal journal, TreeState state, Durability durability) {
         this.membership = MemberList.single(nodeName);
         this.state = state;
-        this.sequencer = new LocalSequencer(journal, state, durability, state::decide);
+        this.sequencer = new LocalSequencer(journal, state, durability);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.MountPoints.OwnMount;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.Mount;
@@ -138,8 +139,18 @@ public final class KernelMount implements Mount {
             return settings.sequencer().carriedOut(marks);
         }
         long version = operations.version();
-        return CompletableFuture.completedFuture(
-                marks.stream().filter(mark -> mark <= version).collect(Collectors.toSet()));
+        Set<Long> reached =
+                marks.stream().filter(mark -> mark <= version).collect(Collectors.toSet());
+        if (reached.size() == marks.size()) {
+            return CompletableFuture.completedFuture(reached);
+        }
+        // The others may be the numbers of changes that shared a write.
+        return settings.sequencer()
+                .carriedOut(marks)
+                .thenApply(
+                        done ->
+                                Stream.concat(reached.stream(), done.stream())
+                                        .collect(Collectors.toSet()));
     }
 
     /**
@@ -189,12 +200,16 @@ public final class KernelMount implements Mount {
     private final class Watch implements Sequencer.ChangeWatch {
         @Override
         public void begins(Mutation mutation) {
+            noteRemoval(mutation);
+            device.unanswered().begins(operations.version() + 1);
+        }
+
+        private void noteRemoval(Mutation mutation) {
             if (mutation instanceof Mutation.Delete delete) {
                 cache.note(delete.at());
             } else if (mutation instanceof Mutation.Rename rename) {
                 cache.note(rename.to());
             }
-            device.unanswered().begins(operations.version() + 1);
         }
 
         @Override
@@ -202,6 +217,24 @@ public final class KernelMount implements Mount {
             if (!outcome.isDone()) {
                 device.unanswered().refused();
             }
+        }
+
+        @Override
+        public Sequencer.WaitingWatch waits() {
+            threads.passTurn(); // so that further changes can join the same write
+            LongConsumer mark = device.unanswered().submits();
+            return new Sequencer.WaitingWatch() {
+                @Override
+                public void begins(Mutation mutation, long number) {
+                    noteRemoval(mutation);
+                    mark.accept(number);
+                }
+
+                @Override
+                public void made() {
+                    mark.accept(UnansweredChanges.MADE);
+                }
+            };
         }
 
         @Override

@@ -27,15 +27,16 @@ import org.jpmxcfs.log.util.FileTree;
  * <p>Each thread has a slot with its request and the mark of its change, which is written before
  * the change can be stored. On a node without a cluster, that is the version of the tree that the
  * change makes: it was made if the tree has reached it, and the mark is erased if it is refused. On
- * a member of a cluster, it is the number under which the change was submitted. The slots are in a
- * mapped file, which a killed process leaves as they were.
+ * a member of a cluster, and for a change that may share its write with others, it is the number
+ * under which the change was submitted. The slots are in a mapped file, which a killed process
+ * leaves as they were.
  */
 final class UnansweredChanges {
     private static final int SLOTS_MAX = 4096; // threads, and answers that wait
     private static final int SLOT_BYTES = 2 * Long.BYTES;
     private static final int MARK = Long.BYTES; // offset in a slot
     private static final long NONE = 0;
-    private static final long MADE = 1; // by another process, which is certain
+    static final long MADE = 1; // the mark of a change that is certain
 
     /** Marks the number of a request that the kernel repeats. */
     private static final long REPEATED = Long.MIN_VALUE;
@@ -147,7 +148,7 @@ final class UnansweredChanges {
         begins(NONE);
     }
 
-    /** This thread submits a change to the cluster. Returns what notes its number. */
+    /** This thread submits a change that another one stores. Returns what notes its number. */
     LongConsumer submits() {
         Integer slot = own.get();
         if (slot == null) {

@@ -142,6 +142,11 @@ final class ServedTree implements AutoCloseable {
         order.lostName = name;
     }
 
+    /** Numbers the changes from now on, as a single node does with those that share a write. */
+    void shareWrites() {
+        order.isSharingWrites = true;
+    }
+
     /** Mounts an empty tree, which says that it shows these changes. */
     static ServedTree mount(Path mountPoint, ChangeScope changes) throws IOException {
         return mount(mountPoint, changes, KernelVersion.RUNNING);
@@ -335,6 +340,7 @@ final class ServedTree implements AutoCloseable {
         private volatile boolean isHolding;
         private volatile String lostName;
         private volatile boolean isDecided = true;
+        private volatile boolean isSharingWrites;
         private volatile ChangeWatch watch = ChangeWatch.NONE;
         private volatile Runnable quorumListener;
 
@@ -368,6 +374,12 @@ final class ServedTree implements AutoCloseable {
                 Changes changes = tree.drainChanges();
                 store.store(changes);
                 tree.flushed(changes);
+            }
+            if (isSharingWrites) {
+                long number = Long.MAX_VALUE / 2 + index;
+                watch.waits().begins(mutation, number);
+                return tree.apply(
+                        new Entry(index, 1, NODE, number, System.currentTimeMillis(), mutation));
             }
             boolean isShared = settings != null && settings.changes().isShared();
             if (isShared) {

@@ -352,6 +352,22 @@ class TakeOverIT {
     }
 
     @Test
+    void shouldMakeAChangeOnceThatSharedItsWriteBeforeAKill() throws Exception {
+        // given
+        mountWithNotes();
+        served.shareWrites();
+        served.loseAnswer("once");
+        tell("mkdir once && echo made");
+        served.awaitHeld();
+
+        // when
+        served.kill(() -> {});
+
+        // then
+        assertEquals("made|", hear());
+    }
+
+    @Test
     void shouldServeWhatOtherNodesHaveChangedAroundAKill() throws Exception {
         // given
         mountWithNotes(ChangeScope.SHARED, KernelVersion.RUNNING);
