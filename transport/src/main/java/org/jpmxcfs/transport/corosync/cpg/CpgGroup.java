@@ -50,6 +50,9 @@ public final class CpgGroup implements AutoCloseable {
          */
         default void ringFormed(long number, boolean isChange) {}
 
+        /** The events that had arrived are handled. A listener that collects them acts now. */
+        default void drained() {}
+
         /** The connection has ended without {@link #close}; no event follows. */
         default void lost(String reason) {}
     }
@@ -100,6 +103,7 @@ public final class CpgGroup implements AutoCloseable {
                             "cpg " + name,
                             value[0],
                             types -> cpg.cpg_dispatch(handle, types),
+                            listener::drained,
                             this::finish,
                             listener::lost);
         } catch (CorosyncCallException e) {

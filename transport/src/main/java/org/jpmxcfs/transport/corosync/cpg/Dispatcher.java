@@ -27,6 +27,7 @@ final class Dispatcher {
     private static final int ONE_NONBLOCKING = 4;
 
     private final IntUnaryOperator dispatch;
+    private final Runnable drained;
     private final Runnable finish;
     private final Consumer<String> lost;
     private final Thread thread;
@@ -43,6 +44,7 @@ final class Dispatcher {
      *
      * @param fd readable when there is an event
      * @param dispatch lets the library call back, as {@code xxx_dispatch} does
+     * @param drained called after each series of events, before any thread waits for the next
      * @param finish closes the connection
      * @param lost called after {@code finish} if the connection has ended unexpectedly
      */
@@ -51,10 +53,12 @@ final class Dispatcher {
             String name,
             int fd,
             IntUnaryOperator dispatch,
+            Runnable drained,
             Runnable finish,
             Consumer<String> lost)
             throws CorosyncCallException {
         this.dispatch = dispatch;
+        this.drained = drained;
         this.finish = finish;
         this.lost = lost;
         this.selector = new EpollSelector(libc, fd);
@@ -106,7 +110,7 @@ final class Dispatcher {
         }
         try {
             isCallerDone = isDone;
-            while (!isDone.getAsBoolean() && !isEnding() && dispatchOne(millisMax)) {}
+            while (!isDone.getAsBoolean() && !isEnding() && dispatchSome(isDone, millisMax)) {}
         } finally {
             isCallerDone = null;
             callers.unlock();
@@ -120,8 +124,8 @@ final class Dispatcher {
         return isStopping || failure != null;
     }
 
-    /** Handles one event on a caller's thread. Returns whether it may wait for a further one. */
-    private boolean dispatchOne(int millisMax) {
+    /** Handles a series of events on a caller's thread. Returns whether it may wait for more. */
+    private boolean dispatchSome(BooleanSupplier isDone, int millisMax) {
         int which = selector.await(callersEvent, millisMax);
         if (which == EpollSelector.WAKE_UP) {
             selector.clearWakeUps();
@@ -130,7 +134,11 @@ final class Dispatcher {
         if (which == EpollSelector.NOTHING) {
             return false;
         }
-        int code = dispatch.applyAsInt(ONE_NONBLOCKING);
+        int code;
+        do {
+            code = dispatch.applyAsInt(ONE_NONBLOCKING);
+        } while (code == ResultCode.OK && !isEnding() && !isDone.getAsBoolean());
+        guarded(drained);
         selector.rearm(EpollSelector.CONNECTION);
         return code == ResultCode.OK || ResultCode.isTemporary(code);
     }
@@ -188,11 +196,17 @@ final class Dispatcher {
         int code;
         do {
             code = dispatch.applyAsInt(ONE_NONBLOCKING);
-            BooleanSupplier isDone = isCallerDone;
-            if (isDone != null && isDone.getAsBoolean()) {
-                selector.wake();
-            }
+            wakeCallerIfDone();
         } while (code == ResultCode.OK && !isEnding());
+        guarded(drained);
+        wakeCallerIfDone();
         return code;
+    }
+
+    private void wakeCallerIfDone() {
+        BooleanSupplier isDone = isCallerDone;
+        if (isDone != null && isDone.getAsBoolean()) {
+            selector.wake();
+        }
     }
 }

@@ -55,6 +55,7 @@ public final class QuorumTracker implements AutoCloseable {
                             "quorum",
                             value[0],
                             types -> quorum.quorum_dispatch(handle, types),
+                            () -> {},
                             () -> quorum.quorum_finalize(handle),
                             listener::lost);
         } catch (CorosyncCallException e) {

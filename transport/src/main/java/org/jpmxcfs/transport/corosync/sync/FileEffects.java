@@ -40,6 +40,11 @@ public interface FileEffects extends GroupEffects {
      */
     void apply(GroupMember from, int seconds, FileChange change, long token);
 
+    /** {@link #apply} all changes of one step in their order. They may be stored together. */
+    default void applyAll(List<OrderedChange> changes) {
+        changes.forEach(each -> apply(each.from(), each.seconds(), each.change(), each.token()));
+    }
+
     /**
      * Report to a caller that its change was not applied, or with {@code TIMED_OUT} that others may
      * have applied it.

@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.corosync.sync;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
     private final Set<GroupMember> lastSyncedMembers = new TreeSet<>(); // had the same tree
     private Transfer transfer; // null unless rows of a leader are due
     private Rejoin rejoin; // null unless one is planned
+    private List<OrderedChange> delivered; // in this step; null before the first
     private boolean isSendingRows; // in this step; changes wait, as the node may leave instead
     private boolean isQuorate;
     private int membersMin;
@@ -54,10 +56,14 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
         this.verification = new Verification(this);
     }
 
-    /** Processes one input. The effects must be carried out in order before the next one. */
+    /**
+     * Processes one input. The effects must be carried out in order before the next one.
+     * Consecutive {@linkplain Envelope#isNormal changes} may be received as one input.
+     */
     public List<Consumer<? super FileEffects>> step(
             Consumer<? super FileGroup> input, StepTime now) {
         beginStep(now);
+        delivered = null;
         isSendingRows = false;
         input.accept(this);
         sendSubmissions();
@@ -246,7 +252,12 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
             throw new MalformedException("received a change while this node has no quorum");
         }
         FileChange change = FileChange.decode(message.subtype(), message.payload());
-        effects.add(node -> node.apply(from, message.seconds(), change, token));
+        if (delivered == null) {
+            List<OrderedChange> all = new ArrayList<>();
+            effects.add(node -> node.applyAll(all));
+            delivered = all;
+        }
+        delivered.add(new OrderedChange(from, message.seconds(), change, token));
         if (change.kind() == FileChange.Kind.REQUEST_UNLOCK && isLowest()) {
             effects.add(node -> node.askLock(change.path(), change.data()));
         }

@@ -45,6 +45,13 @@ public record Envelope(
         return new Envelope(type, subtype, version, seconds, count, epoch, other);
     }
 
+    /** Whether these bytes begin as a {@link MessageType#NORMAL} message does. */
+    public static boolean isNormal(byte[] bytes) {
+        return bytes.length >= NORMAL_BYTES
+                && ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getShort()
+                        == MessageType.NORMAL.code();
+    }
+
     public static Envelope decode(byte[] bytes) throws MalformedException {
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         if (bytes.length < BASE_BYTES) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import jnr.ffi.annotations.Out;
@@ -32,6 +33,7 @@ class DispatcherTest {
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final int[] pipe = new int[2];
     private volatile boolean isUnannounced; // the next event
+    private volatile Runnable drained = () -> {};
     private LibC libc;
     private Dispatcher dispatcher;
 
@@ -62,6 +64,7 @@ class DispatcherTest {
                         "events",
                         pipe[0],
                         this::dispatch,
+                        () -> drained.run(),
                         () -> finished.complete(null),
                         lost::complete);
         dispatcher.start();
@@ -102,6 +105,36 @@ class DispatcherTest {
         dispatcher.dispatchUntil(() -> false, FOR_EVER); // returns at once
 
         assertEquals("events", by.join().getName());
+    }
+
+    @Test
+    void shouldWakeACallerWhoseEventWasCollectedUntilNoneWasLeft() {
+        // given
+        List<CompletableFuture<Integer>> collected = new CopyOnWriteArrayList<>();
+        drained =
+                () -> {
+                    collected.forEach(answer -> answer.complete(collected.size()));
+                    collected.clear();
+                };
+
+        for (int i = 0; i < 200; i++) {
+            // when a further event arrives while one is handled, on either thread
+            CompletableFuture<Integer> answer = new CompletableFuture<>();
+            Runnable collect = () -> collected.add(answer);
+            Supplier<Integer> caller =
+                    () -> {
+                        bring(
+                                () -> {
+                                    collect.run();
+                                    bring(collect);
+                                });
+                        dispatcher.dispatchUntil(answer::isDone, FOR_EVER);
+                        return answer.join();
+                    };
+
+            // then
+            assertEquals(2, deep(caller).join());
+        }
     }
 
     @Test

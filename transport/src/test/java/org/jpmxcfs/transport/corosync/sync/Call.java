@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.corosync.sync;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ record Call(String name, List<Object> arguments) {
                         new Class<?>[] {type},
                         (proxy, method, arguments) -> {
                             Object[] given = arguments == null ? new Object[0] : arguments;
+                            if (method.isDefault()) {
+                                return InvocationHandler.invokeDefault(proxy, method, given);
+                            }
                             calls.add(of(method.getName(), given));
                             return null;
                         });

@@ -71,10 +71,17 @@ public final class AuthorExchange implements AutoCloseable {
     private volatile boolean isClosing;
     private volatile boolean isClosed;
 
-    /** Adds a late author to the journal of this node. */
+    /** Adds late authors to the journal of this node. */
     @FunctionalInterface
     public interface Sink {
         void add(LateAuthor late) throws IOException;
+
+        /** Takes each author from the queue once it is added. They may share a write. */
+        default void addAll(Queue<LateAuthor> unstored) throws IOException {
+            for (; !unstored.isEmpty(); unstored.remove()) {
+                add(unstored.element());
+            }
+        }
     }
 
     /** What a caller must keep doing while it waits. */
@@ -151,8 +158,8 @@ public final class AuthorExchange implements AutoCloseable {
             others.forEach((id, name) -> receive(id, name, values.getOrDefault(name, NO_REPORT)));
             publish(isRefresh ? values.getOrDefault(nodes.ownName(), NO_REPORT) : published);
             unstored.addAll(ledger.takeAuthors());
-            for (; !unstored.isEmpty(); unstored.remove()) {
-                journal.add(unstored.element());
+            if (!unstored.isEmpty()) {
+                journal.addAll(unstored);
             }
         } catch (IOException e) {
             isRefreshDue.set(true);

@@ -3,12 +3,14 @@ package org.jpmxcfs.fuse.cluster.ordering.corosync;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executors;
@@ -35,6 +37,7 @@ import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer;
@@ -125,7 +128,19 @@ public final class CorosyncMember extends ClusterOrdering {
                         durability,
                         this::pauseNanosMax);
         this.authors =
-                new AuthorExchange(ledger, late -> engine.files.name(late, Names.ofText(nodeName)));
+                new AuthorExchange(
+                        ledger,
+                        new AuthorExchange.Sink() {
+                            @Override
+                            public void add(LateAuthor late) {
+                                addAll(new ArrayDeque<>(List.of(late)));
+                            }
+
+                            @Override
+                            public void addAll(Queue<LateAuthor> unstored) {
+                                engine.files.name(unstored, Names.ofText(nodeName));
+                            }
+                        });
         // The lines of this node enter its journal when they are logged, with their authors.
         this.logRecorder =
                 new LogRecorder(

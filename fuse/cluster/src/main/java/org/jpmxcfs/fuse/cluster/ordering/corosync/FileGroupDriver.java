@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +32,7 @@ import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.transport.corosync.sync.FileEffects;
 import org.jpmxcfs.transport.corosync.sync.FileGroup;
 import org.jpmxcfs.transport.corosync.sync.Mode;
+import org.jpmxcfs.transport.corosync.sync.OrderedChange;
 import org.jpmxcfs.transport.corosync.sync.StepTime;
 import org.jpmxcfs.transport.corosync.wire.Envelope;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
@@ -43,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives the group of the tree and carries out its effects. The thread that brings an input carries
  * out the effects, under one lock: a submitting thread sends by itself, and the thread of the group
- * applies. Nothing here waits for a peer or a disk.
+ * applies. Nothing here waits for a peer, or for a sync of the disk.
  */
 class FileGroupDriver extends GroupDriver<FileGroup> {
     private static final Logger LOG = LoggerFactory.getLogger(FileGroupDriver.class);
@@ -64,7 +66,6 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
     volatile boolean isFull; // the disk, so that this node cannot take part
     private boolean isClosed; // guarded by this
     private boolean hasLeft; // permanently, as the cluster uses another engine; guarded by this
-    private boolean isLeaving; // so the remaining changes of a step are skipped; guarded by this
     private final Map<Long, Caller> callers = new ConcurrentHashMap<>(); // by their tokens
 
     /**
@@ -160,12 +161,14 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
     }
 
     /**
-     * Stores the author of earlier changes of another node. It is dropped while the engine changes,
-     * because a journal that outgrows the agreed index is replaced by another member's.
+     * Stores the authors of earlier changes of other nodes. They are dropped while the engine
+     * changes, because a journal that outgrows the agreed index is replaced by another member's.
      */
-    synchronized void name(LateAuthor late, String nodeName) {
-        if (!isClosed && !tree.isEngineChanging()) {
-            followed.log(late.origin(), late.by(), late.message(nodeName));
+    synchronized void name(Queue<LateAuthor> unstored, String nodeName) {
+        if (isClosed || tree.isEngineChanging()) {
+            unstored.clear();
+        } else {
+            followed.name(unstored, nodeName);
         }
     }
 
@@ -296,33 +299,52 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
 
         @Override
         public void apply(GroupMember from, int seconds, FileChange change, long token) {
-            if (isLeaving) {
-                answer(token, Outcome.refused(Refusal.TIMED_OUT));
-                return;
+            applyAll(List.of(new OrderedChange(from, seconds, change, token)));
+        }
+
+        @Override
+        public void applyAll(List<OrderedChange> changes) {
+            try {
+                int count = followed.applyAll(changes, this::authorOf, this::handleResult);
+                changes.subList(count, changes.size())
+                        .forEach(each -> answer(each.token(), Outcome.refused(Refusal.TIMED_OUT)));
+            } catch (RuntimeException e) {
+                processNext(handleFailure(e));
             }
-            Caller caller = callers.get(token); // null for a change of another node
-            Author by = caller == null ? Author.UNKNOWN : caller.by;
-            Applied applied = followed.apply(from.nodeId(), seconds, by, change);
+        }
+
+        private Author authorOf(OrderedChange ordered) {
+            Caller caller = callers.get(ordered.token()); // null for a change of another node
+            return caller == null ? Author.UNKNOWN : caller.by;
+        }
+
+        /** Answers the caller of a change. Returns false if this node leaves its group now. */
+        private boolean handleResult(OrderedChange ordered, Applied applied) {
+            FileChange change = ordered.change();
             Outcome outcome = applied.outcome();
             LOG.debug(
                     "processed a change from node {}: {}; result: {}",
-                    from.nodeId(),
+                    ordered.from().nodeId(),
                     change,
                     outcome);
-            answer(token, outcome);
+            answer(ordered.token(), outcome);
             if (outcome.isDone() && tree.isSealed()) {
                 hasLeft = true; // what follows in this order has no effect on any node
                 link.drop();
                 abandonCallers();
-            } else if (applied.divergence() != Divergence.NONE && group.members().size() > 1) {
+                return false;
+            }
+            if (applied.divergence() != Divergence.NONE && group.members().size() > 1) {
                 String reason =
                         "pmxcfs versions apply this operation differently, so the trees must be synchronised again: "
                                 + change;
                 // Applying more could put this tree ahead of changes that others acknowledge.
-                isLeaving = applied.divergence() == Divergence.STRUCTURE;
+                boolean isLeaving = applied.divergence() == Divergence.STRUCTURE;
                 processNext(
                         isLeaving ? g -> g.fail(Mode.LEAVE, reason) : g -> g.rejoinSoon(reason));
+                return !isLeaving;
             }
+            return true;
         }
 
         @Override
@@ -415,7 +437,6 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
 
         @Override
         public void leave(String reason, boolean rejoins, long pauseNanos) {
-            isLeaving = false;
             link.drop();
             if (rejoins) {
                 LOG.warn("leaving the Corosync process group, and joining it again: {}", reason);

@@ -1,11 +1,17 @@
 package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
@@ -17,7 +23,11 @@ import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.Sha256;
+import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.transport.JournalBatches;
 import org.jpmxcfs.transport.corosync.sync.CommonAncestors;
+import org.jpmxcfs.transport.corosync.sync.OrderedChange;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
 import org.jpmxcfs.transport.corosync.wire.TreeIndex;
 import org.jpmxcfs.transport.corosync.wire.WireRow;
@@ -58,6 +68,9 @@ final class FollowedTree {
 
     record Applied(Outcome outcome, Divergence divergence) {}
 
+    /** A change with the mutation of its entry; empty if it has none. */
+    private record Translated(OrderedChange ordered, Optional<Mutation> mutation) {}
+
     private final Journal journal;
     private final GroupState tree;
     private final CommonAncestors common = new CommonAncestors();
@@ -69,23 +82,92 @@ final class FollowedTree {
     }
 
     /**
-     * Applies an ordered change.
+     * Applies ordered changes, with the same entries and outcomes as if each came alone. They are
+     * stored by as few writes as {@link #batchOf} allows.
      *
-     * @param node id of the requesting node
-     * @param seconds its clock, since 1970, unsigned 32 bit
-     * @param by author on that node
-     * @throws UncheckedIOException if it cannot be stored
+     * @param authors gives the author of a change on its node
+     * @param proceeds gets each result, and returns whether to go on. It may return false only for
+     *     a change that seals the tree, or for {@link Divergence#STRUCTURE}
+     * @return the number of changes that were applied
+     * @throws UncheckedIOException if a change cannot be stored; all before it were applied
      */
-    public Applied apply(int node, int seconds, Author by, FileChange change) {
+    int applyAll(
+            List<OrderedChange> changes,
+            Function<OrderedChange, Author> authors,
+            BiPredicate<OrderedChange, Applied> proceeds) {
+        int count = 0;
+        while (count < changes.size()) {
+            List<Translated> together = batchOf(changes.subList(count, changes.size()));
+            Batch batch = new Batch();
+            for (Translated each : together) {
+                OrderedChange change = each.ordered;
+                if (each.mutation.isPresent()) {
+                    Author by = authors.apply(change);
+                    batch.add(change.from().nodeId(), change.seconds(), by, each.mutation.get());
+                }
+            }
+            for (Translated each : together) {
+                count++;
+                if (!proceeds.test(each.ordered, apply(each, batch::applyNext))) {
+                    return count;
+                }
+            }
+        }
+        return count;
+    }
+
+    /** The first change, and those after it whose entries are certain before it is applied. */
+    private List<Translated> batchOf(List<OrderedChange> changes) {
+        List<Translated> batch = new ArrayList<>();
+        Set<String> parents = new HashSet<>(); // directories that the batch may add an entry to
+        for (OrderedChange change : changes) {
+            Translated next = new Translated(change, ChangeMutations.of(change.change()));
+            if (mustBeAlone(next, parents)) {
+                return batch.isEmpty() ? List.of(next) : batch;
+            }
+            batch.add(next);
+            next.mutation.ifPresent(mutation -> parents.add(parentOf(target(mutation))));
+        }
+        return batch;
+    }
+
+    /**
+     * Whether a change may add no entry or several, or may make this node leave its group. That
+     * must cover all such cases of {@link #rename} and {@link #write}, and the seal.
+     */
+    private boolean mustBeAlone(Translated next, Set<String> parents) {
+        if (next.mutation.isEmpty()) {
+            return false;
+        }
+        Mutation mutation = next.mutation.get();
+        if (target(mutation).equals(Tree.SEAL)) {
+            return true;
+        }
+        if (mutation instanceof Mutation.Rename rename) {
+            return rename.from().equals(rename.to())
+                    || parents.contains(rename.from().path())
+                    || tree.hasEntries(rename.from());
+        }
+        return mutation instanceof Mutation.Write && next.ordered.change().cuts();
+    }
+
+    private static String target(Mutation mutation) {
+        return (mutation instanceof Mutation.Rename rename ? rename.to() : mutation.at()).path();
+    }
+
+    private static String parentOf(String path) {
+        return path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    }
+
+    private Applied apply(Translated next, Supplier<Outcome> applier) {
         history.messageReceived(root(), System.nanoTime());
-        Optional<Mutation> mutation = ChangeMutations.of(change);
-        if (mutation.isEmpty()) {
+        if (next.mutation.isEmpty()) {
             return new Applied(Outcome.refused(Refusal.INVALID), Divergence.NONE);
         }
-        Supplier<Outcome> applier = () -> append(node, seconds, by, mutation.get());
-        if (mutation.get() instanceof Mutation.Rename rename) {
+        if (next.mutation.get() instanceof Mutation.Rename rename) {
             return rename(applier, rename);
         }
+        FileChange change = next.ordered.change();
         return change.kind() == FileChange.Kind.WRITE
                 ? write(applier, change)
                 : new Applied(applier.get(), Divergence.NONE);
@@ -139,15 +221,27 @@ final class FollowedTree {
             WireRow cut = row.with(end, Arrays.copyOf(row.data(), end));
             WireRow root = root();
             TreeIndex target = tree.storedIndex().with(cut, root);
-            append(0, begun(root.writer(), root.version(), TRUNCATED));
-            append(cut);
-            append(0, committed(target));
+            Batch transfer = new Batch();
+            transfer.add(0, begun(root.writer(), root.version(), TRUNCATED));
+            transfer.add(cut.writer(), cut.toTransfer());
+            transfer.add(0, committed(target));
+            transfer.applyRest();
         }
     }
 
     /** Stores a line of the cluster log on this node. */
     void log(int node, Author by, Mutation.LogMessage line) {
         append(node, seconds(), by, line);
+    }
+
+    /** Stores authors of earlier changes, and takes each from the queue once it is stored. */
+    void name(Queue<LateAuthor> unstored, String nodeName) {
+        Batch lines = new Batch();
+        unstored.forEach(
+                late -> lines.add(late.origin(), seconds(), late.by(), late.message(nodeName)));
+        for (; !unstored.isEmpty(); unstored.remove()) {
+            lines.applyNext();
+        }
     }
 
     /** Stores a line that another node has logged at a time of its clock. */
@@ -172,9 +266,11 @@ final class FollowedTree {
      * @return whether the journal reaches that index
      */
     public boolean fillJournal(long lastIndex) {
-        for (int i = 0; i < FILLERS_MAX && journal.lastIndex() < lastIndex; i++) {
-            append(0, new Mutation.TermOpened());
+        Batch fillers = new Batch();
+        for (int i = 0; i < FILLERS_MAX && journal.lastIndex() + i < lastIndex; i++) {
+            fillers.add(0, new Mutation.TermOpened());
         }
+        fillers.applyRest();
         return journal.lastIndex() >= lastIndex;
     }
 
@@ -203,10 +299,6 @@ final class FollowedTree {
         return Math.max(1, theirs.version() - Math.min(lastCommon, theirs.version()));
     }
 
-    private void append(WireRow row) {
-        append(row.writer(), row.toTransfer());
-    }
-
     /**
      * Makes this tree that of another node, by one transfer. If that fails before its end, the next
      * entry, which is no part of it, ends it without an effect.
@@ -223,17 +315,19 @@ final class FollowedTree {
             Collection<WireRow> rows,
             List<Long> dropped,
             TreeIndex announced) {
-        append(leader, begun(leader, announced.version(), SYNCHRONISATION));
-        rows.forEach(this::append);
+        Batch parts = new Batch();
+        parts.add(leader, begun(leader, announced.version(), SYNCHRONISATION));
+        rows.forEach(row -> parts.add(row.writer(), row.toTransfer()));
         CommonAncestors.Fork fork = common.latestFork(having);
         long forkVersion = hasForkedEarly(rows, fork) ? fork.sureVersion() : fork.lastVersion();
         if (forkVersion > 0) {
-            append(leader, new Transfer.CommonVersion(forkVersion));
+            parts.add(leader, new Transfer.CommonVersion(forkVersion));
         }
         long[] inodes = dropped.stream().mapToLong(Long::longValue).toArray();
         for (Transfer.Dropped part : Transfer.Dropped.of(inodes)) {
-            append(leader, part);
+            parts.add(leader, part);
         }
+        parts.applyRest();
         rows.forEach(row -> tree.sparse.remove(row.inode()));
         TreeIndex target = tree.asStored(announced);
         List<String> overwritten = tree.overwrittenChanges();
@@ -297,14 +391,46 @@ final class FollowedTree {
     }
 
     private Outcome append(int node, int seconds, Author by, Mutation mutation) {
-        long timeMillis = Integer.toUnsignedLong(seconds) * 1000;
-        long index = journal.lastIndex() + 1;
-        Entry entry = new Entry(index, TERM, node, NEVER_RETRIED, timeMillis, by, mutation);
-        try {
-            journal.append(entry);
-        } catch (JournalException e) {
-            throw new UncheckedIOException(e);
+        Batch one = new Batch();
+        one.add(node, seconds, by, mutation);
+        return one.applyNext();
+    }
+
+    /**
+     * The next entries of the journal. Applying one stores it first, and with it as many of the
+     * later ones as the write takes. So once the first is applied, all must be.
+     */
+    private final class Batch {
+        private final List<Entry> entries = new ArrayList<>();
+        private int storedCount;
+        private int appliedCount;
+
+        void add(int node, Mutation mutation) {
+            add(node, seconds(), Author.UNKNOWN, mutation);
         }
-        return tree.apply(entry);
+
+        void add(int node, int seconds, Author by, Mutation mutation) {
+            long timeMillis = Integer.toUnsignedLong(seconds) * 1000;
+            long index = journal.lastIndex() + entries.size() + 1;
+            entries.add(new Entry(index, TERM, node, NEVER_RETRIED, timeMillis, by, mutation));
+        }
+
+        Outcome applyNext() {
+            if (appliedCount == storedCount) {
+                List<Entry> rest = entries.subList(storedCount, entries.size());
+                try {
+                    storedCount += JournalBatches.appendSome(journal, rest);
+                } catch (JournalException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            return tree.apply(entries.get(appliedCount++));
+        }
+
+        void applyRest() {
+            while (appliedCount < entries.size()) {
+                applyNext();
+            }
+        }
     }
 }

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.jpmxcfs.transport.corosync.cpg.Corosync;
 import org.jpmxcfs.transport.corosync.cpg.CorosyncCallException;
 import org.jpmxcfs.transport.corosync.cpg.CpgGroup;
+import org.jpmxcfs.transport.corosync.sync.ReplicatedGroup;
+import org.jpmxcfs.transport.corosync.wire.Envelope;
 import org.jpmxcfs.transport.corosync.wire.GroupMember;
 
 /**
@@ -20,6 +22,11 @@ import org.jpmxcfs.transport.corosync.wire.GroupMember;
 class GroupLink {
     private static final long SEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Collected messages are processed at this size, even if more have arrived. */
+    private static final int COLLECTED_BYTES_MAX = 1 << 20;
+
+    private record Incoming(GroupMember sender, byte[] message) {}
 
     private record Outgoing(Stream<byte[]> source, Iterator<byte[]> messages, long token) {}
 
@@ -206,9 +213,16 @@ class GroupLink {
         driver.wake.run();
     }
 
-    /** Events of one connection; ignored once it has been replaced. */
-    private final class Events implements CpgGroup.Listener {
+    /**
+     * Events of one connection; ignored once it has been replaced. Consecutive ordinary messages
+     * that have arrived together are one input, so that one write can store their changes.
+     */
+    final class Events implements CpgGroup.Listener {
         private final long mine;
+
+        // By the dispatching thread, which does not take the driver's lock to collect.
+        private final List<Incoming> collected = new ArrayList<>();
+        private int collectedBytes;
 
         Events(long mine) {
             this.mine = mine;
@@ -216,13 +230,36 @@ class GroupLink {
 
         @Override
         public void delivered(GroupMember sender, byte[] message) {
-            ifCurrent(() -> driver.process(group -> group.receive(sender, message)));
+            if (!Envelope.isNormal(message)) {
+                inOrder(() -> driver.process(group -> group.receive(sender, message)));
+                return;
+            }
+            collected.add(new Incoming(sender, message));
+            collectedBytes += message.length;
+            if (collectedBytes >= COLLECTED_BYTES_MAX) {
+                drained();
+            }
+        }
+
+        @Override
+        public void drained() {
+            if (collected.isEmpty()) {
+                return;
+            }
+            List<Incoming> all = List.copyOf(collected);
+            collected.clear();
+            collectedBytes = 0;
+            ifCurrent(() -> driver.process(group -> receive(all, group)));
+        }
+
+        private static void receive(List<Incoming> all, ReplicatedGroup<?> group) {
+            all.forEach(each -> group.receive(each.sender, each.message));
         }
 
         @Override
         public void changed(
                 List<GroupMember> members, List<GroupMember> joined, List<GroupMember> left) {
-            ifCurrent(
+            inOrder(
                     () -> {
                         driver.membersChanged(members);
                         driver.process(group -> group.changeMembers(members, joined));
@@ -231,17 +268,23 @@ class GroupLink {
 
         @Override
         public void ringFormed(long number, boolean isChange) {
-            ifCurrent(() -> driver.process(group -> group.formRing(number, isChange)));
+            inOrder(() -> driver.process(group -> group.formRing(number, isChange)));
         }
 
         @Override
         public void lost(String reason) {
-            ifCurrent(
+            inOrder(
                     () -> {
                         drop();
                         driver.lost(reason);
                         connectAfter(0);
                     });
+        }
+
+        /** Handles an event after the messages that were collected before it. */
+        private void inOrder(Runnable event) {
+            drained();
+            ifCurrent(event);
         }
 
         private void ifCurrent(Runnable event) {

@@ -204,6 +204,12 @@ final class GroupState {
         return entry != null && !hasEntries(materializer.tree(), entry);
     }
 
+    /** Whether a directory that is not empty is at a path. */
+    boolean hasEntries(Location at) {
+        Attributes entry = materializer.tree().find(at);
+        return entry != null && hasEntries(materializer.tree(), entry);
+    }
+
     /** Whether the cluster has decided that another engine orders the next change. */
     boolean isSealed() {
         return materializer.tree().isSealed();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
@@ -17,7 +18,9 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.transport.corosync.sync.MemoryTree;
+import org.jpmxcfs.transport.corosync.sync.OrderedChange;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
+import org.jpmxcfs.transport.corosync.wire.GroupMember;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -94,7 +97,7 @@ class FollowedTreeTest {
             FileChange change = change(random);
             boolean isDone = twin.apply(1 + i % 3, SECONDS + i, change) >= 0;
             older.apply(1 + i % 3, SECONDS + i, change);
-            Applied applied = tree.apply(1 + i % 3, SECONDS + i, Author.UNKNOWN, change);
+            Applied applied = applyAlone(1 + i % 3, SECONDS + i, change);
 
             // then
             String what = "seed " + seed + ", change " + i + ": " + change;
@@ -201,9 +204,18 @@ class FollowedTreeTest {
 
     private Divergence apply(FileChange change) {
         boolean isDone = twin.apply(1, SECONDS, change) >= 0;
-        Applied applied = tree.apply(1, SECONDS, Author.UNKNOWN, change);
+        Applied applied = applyAlone(1, SECONDS, change);
         assertEquals(isDone, applied.outcome().isDone(), () -> change + ": " + applied);
         return applied.divergence();
+    }
+
+    private Applied applyAlone(int nodeId, int seconds, FileChange change) {
+        List<Applied> results = new ArrayList<>();
+        tree.applyAll(
+                List.of(new OrderedChange(new GroupMember(nodeId, 1), seconds, change, 0)),
+                ordered -> Author.UNKNOWN,
+                (ordered, applied) -> results.add(applied));
+        return results.get(0);
     }
 
     // Names of guests are files: pmxcfs loses sight of a guest where they are not.

@@ -4,14 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import org.jpmxcfs.fuse.cluster.ordering.WatchedJournal;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.data.StoredNode;
-import org.jpmxcfs.log.Journal;
-import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.transport.corosync.sync.MemoryTree;
 import org.jpmxcfs.transport.corosync.sync.Mode;
 import org.jpmxcfs.transport.corosync.wire.DcdbMessage;
@@ -37,7 +34,7 @@ class FullDiskTest {
     private StoredNode node;
     private GroupState tree;
     private FileGroupDriver driver;
-    private long entriesMax = Long.MAX_VALUE; // more do not fit
+    private WatchedJournal journal;
 
     @BeforeEach
     void open() throws Exception {
@@ -48,8 +45,9 @@ class FullDiskTest {
                         new ClaimLedger("node1", node.materializer, System::nanoTime),
                         new JoiningTree(node.data(), node.journal, node.materializer),
                         () -> false);
+        journal = new WatchedJournal(node.journal);
         newer.apply(1, 500, FileChange.create("g"));
-        FollowedTree followed = new FollowedTree(newJournal(), tree);
+        FollowedTree followed = new FollowedTree(journal.journal, tree);
         driver = new FileGroupDriver(tree, followed, Runnable::run, () -> {}, status, () -> 0);
         driver.process(g -> g.setQuorate(true));
         join(SELF);
@@ -64,7 +62,7 @@ class FullDiskTest {
     @Test
     void shouldJoinAgainAfterAChangeThatDidNotFit() {
         // given
-        entriesMax = 0;
+        journal.lastIndexMax = 0;
 
         // when
         deliver(SELF, new DcdbMessage.Change(SECONDS, 1, FileChange.create("f")));
@@ -80,9 +78,51 @@ class FullDiskTest {
     void shouldJoinAgainAfterATreeThatDidNotFit() {
         // given two entries of the transfer fit, and its end does not
         join(SELF, OTHER);
-        entriesMax = node.lastIndex() + 3;
+        journal.lastIndexMax = node.lastIndex() + 3;
 
         // when
+        transferNewerTree();
+
+        // then
+        assertEquals(Mode.LEAVE, status.mode);
+        assertFalse(driver.canJoin());
+        assertJoinsWithSpace();
+    }
+
+    @Test
+    void shouldApplyThoseChangesOfABatchThatFit() {
+        // given
+        journal.lastIndexMax = node.lastIndex() + 2;
+        GroupLink.Events events = driver.link.new Events(0);
+
+        // when
+        for (String name : List.of("a", "b", "c", "d")) {
+            events.delivered(
+                    OTHER, new DcdbMessage.Change(SECONDS, 1, FileChange.create(name)).encode());
+        }
+        events.drained();
+
+        // then
+        assertEquals(journal.lastIndexMax, node.lastIndex());
+        assertEquals(node.lastIndex(), node.materializer.tree().appliedIndex());
+        assertEquals(Mode.LEAVE, status.mode);
+        assertJoinsWithSpace();
+    }
+
+    @Test
+    void shouldStoreTheRowsOfATreeByOneWrite() {
+        // given
+        join(SELF, OTHER);
+
+        // when
+        transferNewerTree();
+
+        // then
+        assertEquals(newer.index(), tree.index());
+        assertEquals(2, journal.writes.size(), "the rows, and the commit");
+    }
+
+    private void transferNewerTree() {
         deliver(OTHER, new DcdbMessage.SyncStart(SECONDS, EPOCH));
         deliver(SELF, new DcdbMessage.State(SECONDS, EPOCH, tree.index()));
         deliver(OTHER, new DcdbMessage.State(SECONDS, EPOCH, newer.index()));
@@ -91,15 +131,10 @@ class FullDiskTest {
             deliver(OTHER, new DcdbMessage.Update(SECONDS, EPOCH, row));
         }
         deliver(OTHER, new DcdbMessage.UpdateComplete(SECONDS, EPOCH));
-
-        // then
-        assertEquals(Mode.LEAVE, status.mode);
-        assertFalse(driver.canJoin());
-        assertJoinsWithSpace();
     }
 
     private void assertJoinsWithSpace() {
-        entriesMax = Long.MAX_VALUE;
+        journal.lastIndexMax = Long.MAX_VALUE;
         assertTrue(driver.canJoin());
         assertEquals("", status.trouble);
         join(SELF);
@@ -113,24 +148,5 @@ class FullDiskTest {
 
     private void deliver(GroupMember from, DcdbMessage message) {
         driver.process(g -> g.receive(from, message.encode()));
-    }
-
-    private Journal newJournal() {
-        return (Journal)
-                Proxy.newProxyInstance(
-                        getClass().getClassLoader(),
-                        new Class<?>[] {Journal.class},
-                        (proxy, method, arguments) -> {
-                            if (method.getName().equals("append")
-                                    && node.journal.lastIndex() >= entriesMax) {
-                                throw new JournalException(
-                                        JournalException.Reason.FULL, "test: full");
-                            }
-                            try {
-                                return method.invoke(node.journal, arguments);
-                            } catch (InvocationTargetException e) {
-                                throw e.getCause();
-                            }
-                        });
     }
 }
