@@ -23,8 +23,8 @@ public interface Journal extends EntrySource, AutoCloseable {
 
     /**
      * Adds the first of these entries, and as many of the others as the same write can take. A disk
-     * that delays each write, as a throttled pool of ZFS does, then delays them only once. After
-     * {@code FULL}, none of them was written.
+     * that delays each write, as a throttled pool of ZFS does, then delays them only once. {@code
+     * FULL} means that the first entry does not fit even alone, and that nothing was written.
      *
      * @param entries at least one, with consecutive indexes
      * @param committedIndex may be {@linkplain #saveCommitted saved} by the same write, if that

@@ -23,7 +23,6 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.transport.Durability;
-import org.jpmxcfs.transport.JournalBatches;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.StateMachine;
 import org.jpmxcfs.transport.raft.node.ReplicatedState;
@@ -229,7 +228,7 @@ public final class LocalSequencer implements Sequencer {
         List<Entry> batch = nextBatch();
         int count;
         try {
-            count = batch.isEmpty() ? 0 : JournalBatches.appendSome(journal, batch);
+            count = batch.isEmpty() ? 0 : journal.appendBatch(batch, 0);
         } catch (JournalException e) {
             waiters.remove().answer(refused(e));
             return;

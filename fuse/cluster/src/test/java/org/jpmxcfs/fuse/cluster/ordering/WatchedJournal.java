@@ -45,8 +45,11 @@ public final class WatchedJournal {
     }
 
     private int write(List<?> offered) throws JournalException {
-        List<Entry> entries = offered.stream().limit(batchCountMax).map(Entry.class::cast).toList();
-        if (real.lastIndex() + entries.size() > lastIndexMax) {
+        int count = Math.min(offered.size(), batchCountMax);
+        boolean fits = real.lastIndex() + count <= lastIndexMax;
+        List<Entry> entries =
+                offered.stream().limit(fits ? count : 1).map(Entry.class::cast).toList();
+        if (real.lastIndex() >= lastIndexMax) {
             throw new JournalException(JournalException.Reason.FULL, "test: full");
         }
         for (Entry entry : entries) {

@@ -25,7 +25,6 @@ import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.tree.Tree;
-import org.jpmxcfs.transport.JournalBatches;
 import org.jpmxcfs.transport.corosync.sync.CommonAncestors;
 import org.jpmxcfs.transport.corosync.sync.OrderedChange;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
@@ -419,7 +418,7 @@ final class FollowedTree {
             if (appliedCount == storedCount) {
                 List<Entry> rest = entries.subList(storedCount, entries.size());
                 try {
-                    storedCount += JournalBatches.appendSome(journal, rest);
+                    storedCount += journal.appendBatch(rest, 0);
                 } catch (JournalException e) {
                     throw new UncheckedIOException(e);
                 }
