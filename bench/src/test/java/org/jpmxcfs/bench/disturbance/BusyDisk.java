@@ -7,13 +7,15 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jpmxcfs.bench.disturbance.DisturbedCluster.Engine;
 import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 
-/** The disk of one node's data directory, which a backup or a restore can saturate. */
+/** The disk of one node's data directory, which a load can saturate or throttle. */
 final class BusyDisk {
     private static final int BACKUP_MEGABYTES_PER_SECOND = 40;
     private static final int RESTORE_MEGABYTES_PER_SECOND = 100;
@@ -48,18 +50,36 @@ final class BusyDisk {
         Files.writeString(writeback.resolve("max_bytes"), String.valueOf(DIRTY_BYTES));
     }
 
-    /** Lets the daemon of a stopped node start with a clock that {@link #endSegment} can set. */
-    static void prepare(DisturbedNode node) throws IOException {
+    /**
+     * Lets the daemon of a stopped node start as the load needs it, and with a clock that {@link
+     * #endSegment} can set.
+     */
+    static void prepare(DisturbedNode node, Engine engine, BusyHost.Load load) throws IOException {
         Files.write(clockShiftOf(node), new byte[] {0});
         // The second compilers of all clusters would take the processors.
         String javaOptions =
                 "-XX:TieredStopAtLevel=1 " + System.getenv().getOrDefault("JPMXCFS_JAVA_OPTS", "");
-        node.startThrough(
+        String libraries = GuestProcesses.PROGRAM.resolveSibling("clockshift.so").toString();
+        if (load == BusyHost.Load.THROTTLE) {
+            javaOptions = "-Djpmxcfs.journal.plain=true " + javaOptions; // as on ZFS
+            libraries += ":" + GuestProcesses.PROGRAM.resolveSibling("throttle.so");
+        }
+        List<String> wrapper = new ArrayList<>();
+        if (load.replacesDaemon()) {
+            wrapper.addAll(new Restart(node, engine).wrapper());
+        }
+        wrapper.addAll(
                 List.of(
                         "env",
                         "JPMXCFS_JAVA_OPTS=" + javaOptions.strip(),
-                        "LD_PRELOAD=" + GuestProcesses.PROGRAM.resolveSibling("clockshift.so"),
-                        "CLOCK_SHIFT_FILE=" + clockShiftOf(node)));
+                        "LD_PRELOAD=" + libraries,
+                        "CLOCK_SHIFT_FILE=" + clockShiftOf(node),
+                        "THROTTLE_FILE=" + throttleOf(node)));
+        node.startThrough(wrapper);
+    }
+
+    private static Path throttleOf(DisturbedNode node) {
+        return node.disk().resolve("throttle");
     }
 
     private static Path clockShiftOf(DisturbedNode node) {
@@ -108,7 +128,11 @@ final class BusyDisk {
 
     /** Returns when the load has begun. */
     void begin(BusyHost.Load load) throws IOException {
-        boolean isBackup = load == BusyHost.Load.BACKUP;
+        if (load == BusyHost.Load.THROTTLE) {
+            Files.createFile(throttleOf(node));
+            return;
+        }
+        boolean isBackup = load != BusyHost.Load.RESTORE;
         disks.setSpeed(
                 node.number(),
                 isBackup ? BACKUP_MEGABYTES_PER_SECOND : RESTORE_MEGABYTES_PER_SECOND);
@@ -118,6 +142,7 @@ final class BusyDisk {
 
     /** Ends the load; fails if it has not lasted until now. */
     void end() throws IOException {
+        Files.deleteIfExists(throttleOf(node));
         guests.kill();
         disks.setSpeed(node.number(), 0);
         guests.awaitEnd();

@@ -27,11 +27,14 @@ import org.jpmxcfs.fuse.it.LoopDisk;
 final class BusyDiskComparison {
     private static final String HEADING =
             "load | on | small sync | new segments | elections | without quorum | failed calls |"
-                    + " longest read | IPC call | save | between renewals";
+                    + " longest read | IPC call | save | between renewals | serves again";
 
     private static final long READ_MILLIS_MAX = 1_000;
     private static final long RENEWAL_MILLIS_MAX = 10_000;
     private static final int SAVE_SPEEDUP_MIN = 5;
+    private static final long RESTART_MILLIS_MAX = 10_000;
+    private static final long RESTART_RENEWAL_MILLIS_MAX = 20_000;
+    private static final long THROTTLED_CALL_MILLIS_MAX = 2_000;
 
     /** Each node saves every 3 s, which is closer to a cluster at night. */
     private static final int CLIENT_SLOWDOWN = 10;
@@ -79,6 +82,7 @@ final class BusyDiskComparison {
      *
      * @param syncMillis of a small write on the slowest disk, which shows how hard the load was
      * @param newSegments that the nodes under load had begun at its end
+     * @param restartMillis until a replaced daemon served again; 0 if none was replaced
      */
     record Result(
             BusyHost.Load load,
@@ -86,6 +90,7 @@ final class BusyDiskComparison {
             long syncMillis,
             long newSegments,
             long elections,
+            long restartMillis,
             Calls calls,
             ClientReport report) {
 
@@ -98,14 +103,39 @@ final class BusyDiskComparison {
             if (target.placement == Placement.ALL_WITH_KILL) {
                 return found;
             }
-            if (elections > 0) {
-                found.add("the load caused an election");
+            if (load != BusyHost.Load.CRASH && !calls.refusals.isEmpty()) {
+                found.add("calls failed");
             }
-            if (calls.millisWithoutQuorum > 0) {
+            if (!load.replacesDaemon() && calls.millisWithoutQuorum > 0) {
                 found.add("a node lost its quorum");
             }
-            if (!calls.refusals.isEmpty()) {
-                found.add("calls failed");
+            switch (load) {
+                case RESTART, CRASH -> judgeRestart(found);
+                case THROTTLE -> judgeThrottle(found);
+                default -> judgeSaturation(found, peer);
+            }
+            return found;
+        }
+
+        private void judgeRestart(List<String> found) {
+            if (restartMillis > RESTART_MILLIS_MAX) {
+                found.add("the node did not serve for more than 10 s");
+            }
+            if (calls.renewalMillis > RESTART_RENEWAL_MILLIS_MAX) {
+                found.add("a lock was not renewed for more than 20 s");
+            }
+        }
+
+        private void judgeThrottle(List<String> found) {
+            long longest = Math.max(calls.saveMillis, Math.max(calls.readMillis, calls.ipcMillis));
+            if (longest > THROTTLED_CALL_MILLIS_MAX) {
+                found.add("a call took more than 2 s");
+            }
+        }
+
+        private void judgeSaturation(List<String> found, Optional<Result> peer) {
+            if (elections > 0) {
+                found.add("the load caused an election");
             }
             if (Math.max(calls.readMillis, calls.ipcMillis) > READ_MILLIS_MAX) {
                 found.add("a read or an IPC call took more than 1 s");
@@ -117,14 +147,13 @@ final class BusyDiskComparison {
             if (calls.renewalMillis > RENEWAL_MILLIS_MAX) {
                 found.add("a lock was not renewed for more than 10 s");
             }
-            return found;
         }
 
         /** The cells below {@link #HEADING}. */
         String cells() {
             return String.format(
                     Locale.ROOT,
-                    "%s | %s | %.1f s | %s | %s | %.1f s | %d | %.2f s | %.2f s | %.2f s | %.1f s",
+                    "%s | %s | %.1f s | %s | %s | %.1f s | %d | %.2f s | %.2f s | %.2f s | %.1f s | %s",
                     load.name().toLowerCase(Locale.ROOT),
                     target,
                     syncMillis / 1e3,
@@ -135,7 +164,10 @@ final class BusyDiskComparison {
                     calls.readMillis / 1e3,
                     calls.ipcMillis / 1e3,
                     calls.saveMillis / 1e3,
-                    calls.renewalMillis / 1e3);
+                    calls.renewalMillis / 1e3,
+                    load.replacesDaemon()
+                            ? String.format(Locale.ROOT, "%.1f s", restartMillis / 1e3)
+                            : "");
         }
     }
 
@@ -171,7 +203,9 @@ final class BusyDiskComparison {
         try {
             for (BusyHost.Load load : loads) {
                 for (Target target : targets) {
-                    measurements.add(new Measurement(load, target));
+                    if (target.takes(load)) {
+                        measurements.add(new Measurement(load, target));
+                    }
                 }
             }
             System.err.println("disturbances: running all loads");
@@ -221,6 +255,7 @@ final class BusyDiskComparison {
         private long newSegments;
         private long firstTerm;
         private long renewalMillis;
+        private long restartMillis;
 
         Measurement(BusyHost.Load load, Target target) throws Exception {
             this.load = load;
@@ -229,7 +264,7 @@ final class BusyDiskComparison {
             System.err.println("disturbances: starting the cluster " + name);
             cluster =
                     DisturbedCluster.forDiskLoads(
-                            name, target.engine, Target.NODE_COUNT, fileSystem);
+                            name, target.engine, Target.NODE_COUNT, fileSystem, load);
             survivors = new ArrayList<>(cluster.nodes());
         }
 
@@ -244,7 +279,8 @@ final class BusyDiskComparison {
                                     });
             long elections = target.termOf(survivors) - firstTerm;
             Calls calls = Calls.of(survivors, renewalMillis);
-            return new Result(load, target, syncMillis, newSegments, elections, calls, report);
+            return new Result(
+                    load, target, syncMillis, newSegments, elections, restartMillis, calls, report);
         }
 
         private void applyLoad(DisturbedNode chosen, Observations seen) throws Exception {
@@ -273,6 +309,12 @@ final class BusyDiskComparison {
                     disks.stream().map(disk -> threads.submit(disk::timeSmallSync)).toList();
             if (kills) {
                 chosen.lose();
+            } else if (load == BusyHost.Load.THROTTLE) {
+                probes.saveMany(cluster.after(chosen, 1));
+            } else if (load.replacesDaemon()) {
+                sleepUntil(startNanos, length.dividedBy(2));
+                restartMillis =
+                        new Restart(chosen, target.engine).time(load == BusyHost.Load.CRASH);
             } else if (target.engine != Engine.PMXCFS) {
                 sleepUntil(startNanos, length.dividedBy(2));
                 for (BusyDisk disk : disks) {

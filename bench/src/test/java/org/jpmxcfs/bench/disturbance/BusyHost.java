@@ -30,10 +30,20 @@ final class BusyHost {
         /** A backup fills the queue of a {@link BusyDisk} through the page cache. */
         BACKUP,
         /** A restore fills that queue with direct writes. */
-        RESTORE;
+        RESTORE,
+        /** A backup, during which one daemon is restarted. */
+        RESTART,
+        /** A backup, during which one daemon is killed and started again. */
+        CRASH,
+        /** A pool of ZFS delays each write call, while another node saves many files. */
+        THROTTLE;
 
         boolean isOfDisk() {
-            return this == BACKUP || this == RESTORE;
+            return this == BACKUP || this == RESTORE || this == THROTTLE || replacesDaemon();
+        }
+
+        boolean replacesDaemon() {
+            return this == RESTART || this == CRASH;
         }
 
         private boolean includes(Load other) {

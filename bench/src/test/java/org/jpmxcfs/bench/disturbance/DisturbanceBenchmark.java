@@ -56,7 +56,8 @@ import picocli.CommandLine.Option;
             "  bench/run disturbances --seed=17 --only=3,4 --json",
             "  bench/run disturbances --operator --seeds=20",
             "  bench/run disturbances --guests=swap,all --on=leader",
-            "  bench/run disturbances --guests=backup --on=raft-all,raft-kill --file-system=xfs"
+            "  bench/run disturbances --guests=backup --on=raft-all,raft-kill --file-system=xfs",
+            "  bench/run disturbances --guests=restart,crash,throttle --on=follower,corosync"
         })
 public final class DisturbanceBenchmark implements Callable<Integer> {
     /** The programs that are compared. */
@@ -112,7 +113,10 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
             fallbackValue = "swap,cache,fragments,processors,all,backup,restore",
             split = ",",
             paramLabel = "LOAD",
-            description = "Run these loads of guests (default: ${FALLBACK-VALUE}).")
+            description = {
+                "Run these loads of guests (default: ${FALLBACK-VALUE}).",
+                "Further loads: restart and crash (of a daemon during a backup), and throttle."
+            })
     private List<BusyHost.Load> loads = new ArrayList<>();
 
     @Option(
@@ -123,6 +127,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
                 "Where the guests run: leader, follower or corosync (one node with that engine).",
                 "For backup and restore also raft-all and corosync-all (all nodes), and raft-kill"
                         + " and corosync-kill (all nodes, and the leader dies).",
+                "For restart and crash also raft-all and corosync-all.",
                 "Default: all without a kill."
             })
     private List<Target> targets =
@@ -136,7 +141,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     @Option(
             names = "--file-system",
             paramLabel = "KIND",
-            description = "For backup and restore: ext4 (default), xfs or btrfs.")
+            description = "For the loads of a disk: ext4 (default), xfs or btrfs.")
     private LoopDisk.Kind fileSystem = LoopDisk.Kind.EXT4;
 
     @Option(names = "--no-shrink", description = "Do not search for the shortest sequence.")
@@ -165,10 +170,13 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         List<Target> single = all.stream().filter(one -> one.placement == Placement.ONE).toList();
         List<BusyHost.Load> ofHost = loads.stream().filter(load -> !load.isOfDisk()).toList();
         List<BusyHost.Load> ofDisk = loads.stream().filter(BusyHost.Load::isOfDisk).toList();
-        if (!ofHost.isEmpty() && single.isEmpty()) {
-            System.err.println(
-                    "disturbances: only backup and restore run on all nodes; use --guests=backup,restore");
-            return CommandLine.ExitCode.USAGE;
+        for (BusyHost.Load load : loads) {
+            if (all.stream().noneMatch(target -> target.takes(load))) {
+                System.err.printf(
+                        "disturbances: the load %s does not run on these nodes; use --on=leader%n",
+                        load.name().toLowerCase(Locale.ROOT));
+                return CommandLine.ExitCode.USAGE;
+            }
         }
 
         BusyHostComparison hosts = new BusyHostComparison(threads, length, this::print);

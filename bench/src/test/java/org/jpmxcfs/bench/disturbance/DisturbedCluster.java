@@ -34,16 +34,24 @@ final class DisturbedCluster implements AutoCloseable {
      * How a cluster is set up.
      *
      * @param name differs between clusters that run at the same time
-     * @param isForDiskLoads whether the daemons serve IPC, and are ready for a {@link BusyDisk}
+     * @param diskLoad if present, the daemons serve IPC, and are ready for a {@link BusyDisk}
      */
-    private record Setup(String name, LoopDisk.Kind fileSystem, boolean isForDiskLoads) {
+    private record Setup(
+            String name,
+            Engine engine,
+            LoopDisk.Kind fileSystem,
+            Optional<BusyHost.Load> diskLoad) {
         static Setup plain(Engine engine) {
-            return new Setup("Disturbed" + engine, LoopDisk.Kind.EXT4, false);
+            return new Setup("Disturbed" + engine, engine, LoopDisk.Kind.EXT4, Optional.empty());
+        }
+
+        boolean isForDiskLoads() {
+            return diskLoad.isPresent();
         }
 
         LoopDisk diskUnder(Path data) throws IOException {
             return LoopDisk.under(
-                    data, fileSystem, isForDiskLoads ? LOADED_DISK_BYTES : DISK_BYTES);
+                    data, fileSystem, isForDiskLoads() ? LOADED_DISK_BYTES : DISK_BYTES);
         }
     }
 
@@ -69,14 +77,14 @@ final class DisturbedCluster implements AutoCloseable {
         for (DisturbedNode node : nodes) {
             node.host().setMtu(JUMBO_MTU);
             if (setup.isForDiskLoads()) {
-                BusyDisk.prepare(node);
+                BusyDisk.prepare(node, setup.engine(), setup.diskLoad().orElseThrow());
             }
             node.start();
         }
     }
 
     static DisturbedCluster of(Engine engine, int nodeCount) throws Exception {
-        return of(Setup.plain(engine), engine, nodeCount);
+        return of(Setup.plain(engine), nodeCount);
     }
 
     /**
@@ -84,12 +92,13 @@ final class DisturbedCluster implements AutoCloseable {
      * the disks of another cluster mounted while {@link SlowDisks} mounts them again.
      */
     static DisturbedCluster forDiskLoads(
-            String name, Engine engine, int nodeCount, LoopDisk.Kind fileSystem) throws Exception {
-        return of(new Setup(name, fileSystem, true), engine, nodeCount);
+            String name, Engine engine, int nodeCount, LoopDisk.Kind fileSystem, BusyHost.Load load)
+            throws Exception {
+        return of(new Setup(name, engine, fileSystem, Optional.of(load)), nodeCount);
     }
 
-    private static DisturbedCluster of(Setup setup, Engine engine, int nodeCount) throws Exception {
-        return switch (engine) {
+    private static DisturbedCluster of(Setup setup, int nodeCount) throws Exception {
+        return switch (setup.engine()) {
             case PMXCFS -> onCorosync(setup, nodeCount, 0);
             case COROSYNC -> onCorosync(setup, nodeCount, nodeCount);
             case RAFT ->

@@ -223,8 +223,7 @@ final class ProxmoxClients {
         }
     }
 
-    private static void saveByRename(DisturbedNode node, String path, String content)
-            throws IOException {
+    static void saveByRename(DisturbedNode node, String path, String content) throws IOException {
         Path temporary = Files.writeString(node.path(path + ".tmp." + node.number()), content);
         Files.move(temporary, node.path(path), StandardCopyOption.ATOMIC_MOVE);
     }

@@ -46,6 +46,15 @@ enum Target {
         };
     }
 
+    /** Whether a load can run on this target. */
+    boolean takes(BusyHost.Load load) {
+        return switch (load) {
+            case BACKUP, RESTORE -> true;
+            case RESTART, CRASH -> placement != Placement.ALL_WITH_KILL;
+            default -> placement == Placement.ONE;
+        };
+    }
+
     /** The leader, unless the target is a follower; with Corosync, the first node. */
     DisturbedNode choose(DisturbedCluster cluster) throws IOException {
         for (DisturbedNode node : cluster.nodes()) {
