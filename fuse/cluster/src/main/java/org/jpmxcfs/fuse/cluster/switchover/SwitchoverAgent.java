@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cluster.switchover;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,6 +77,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
     private final ReplaceableSequencer sequencer;
     private final Host host;
     private final EngineConversion conversion;
+    private final DiskCheck disk;
     private final BackgroundTask task =
             new BackgroundTask(
                     "switchover",
@@ -135,6 +137,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
         this.sequencer = sequencer;
         this.host = host;
         this.conversion = new EngineConversion(nodeName, data, journal, materializer);
+        this.disk = new DiskCheck(data);
     }
 
     private static String nameOf(String path) {
@@ -482,7 +485,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
 
         /**
          * Finds out why this node cannot change its engine, in one line; empty if it can. That
-         * takes up to 30 s.
+         * takes up to 41 s.
          *
          * @param isAsked whether the answer is still wanted
          */
@@ -503,6 +506,9 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                                     nodes,
                                     conversion.conf().links());
                     trouble = firewall.isEmpty() ? links.trouble(isAsked) : firewall;
+                }
+                if (trouble.isEmpty()) {
+                    trouble = disk.trouble(materializer.tree(), Instant.now());
                 }
             } catch (IOException e) {
                 trouble = FailureText.of(e);
