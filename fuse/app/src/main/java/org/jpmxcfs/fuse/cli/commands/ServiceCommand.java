@@ -98,6 +98,9 @@ public final class ServiceCommand extends CommandGroup {
         }
         losses.forEach(this::note);
         replay.ifPresent(this::note);
+        if (plan.isHandover()) {
+            NodeSwitch.busyDiskWarning().ifPresent(this::note);
+        }
         if (planning.isDryRun()) {
             return false;
         }

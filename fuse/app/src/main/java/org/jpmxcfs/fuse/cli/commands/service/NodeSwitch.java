@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Handover;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Step;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
+import org.jpmxcfs.fuse.cluster.switchover.DiskCheck;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
@@ -98,6 +99,19 @@ public final class NodeSwitch implements AutoCloseable {
         return systemctl.isRunning()
                 && HaPause.isUnfinished()
                 && !NodeState.isMember(DataDirectory.OF_SYSTEM);
+    }
+
+    /**
+     * Warns if a handover would be slow, since both daemons sync many times. That is no reason to
+     * refuse it: HA is stopped meanwhile, and the way back to pmxcfs must stay open.
+     */
+    public static Optional<String> busyDiskWarning() {
+        if (DiskCheck.probeOf(DataDirectory.OF_SYSTEM).isQuick()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the disk is busy (a sync takes over %d s), so /etc/pve may be away for minutes; if you can, switch when no backup or restore runs"
+                        .formatted(DiskCheck.SYNC_MAX.toSeconds()));
     }
 
     // --- service install ------------------------------------------------------------------------
