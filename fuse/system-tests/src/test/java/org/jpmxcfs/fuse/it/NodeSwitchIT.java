@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The switch from pmxcfs and back in a booted system. A script stands in for pmxcfs: it takes the
@@ -29,6 +31,10 @@ class NodeSwitchIT {
     private static final int KILLED = 128 + 9;
     private static final String PMXCFS = "pmxcfs active enabled original\n";
     private static final String JPMXCFS = "jpmxcfs active enabled diverted\n";
+
+    /** Removes the package as if systemd did not run. */
+    private static final String IN_RESCUE_SYSTEM =
+            "unshare --mount sh -c 'mount -t tmpfs none /run/systemd && dpkg --remove jpmxcfs'";
 
     @AutoClose private BootedSystem system;
 
@@ -98,6 +104,32 @@ class NodeSwitchIT {
         assertTrue(
                 failure.matches("(?s).*no such group.*serves /etc/pve again; .*pve-ha-lrm.*"),
                 failure);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jpmxcfs service uninstall", "dpkg --remove jpmxcfs", IN_RESCUE_SYSTEM})
+    void shouldGivePmxcfsAWholeDatabaseAfterARestartThatDidNotFinish(String wayBack) {
+        // given a restart whose next daemon refuses its options
+        system.sh(
+                """
+                jpmxcfs service install --divert
+                echo JPMXCFS_OPTIONS=--unknown >>/etc/default/jpmxcfs
+                echo newest-change >/etc/pve/probe
+                ! systemctl restart jpmxcfs
+                """);
+        assertEquals("", filesWithNewestChange());
+
+        // when
+        system.sh(wayBack);
+
+        // then
+        assertEquals("config.db\n", filesWithNewestChange());
+        assertEquals("enabled\n", system.sh("systemctl is-enabled pve-cluster"));
+    }
+
+    /** Those of the database and its write-ahead log that hold the change. */
+    private String filesWithNewestChange() {
+        return system.sh("cd /var/lib/pve-cluster; grep -l newest-change config.db* || true");
     }
 
     private void adviseAnObserver() {

@@ -299,7 +299,11 @@ public final class NodeSwitch implements AutoCloseable {
         last.add(steps.deleteService(areCarried ? own.withoutShared().text() : options));
         List<String> outcome = uninstalled(server, isHandover, observes, allowsObserver);
         if (!isHandover) {
-            first.addAll(List.of(steps.stopService(), steps.disableService()));
+            first.add(steps.stopService());
+            if (canStartPmxcfs) {
+                first.add(steps.completeDatabase(inRoot(dataDir(options))));
+            }
+            first.add(steps.disableService());
             first.addAll(last);
             return new SwitchPlan(Optional.empty(), first, outcome);
         }
@@ -321,7 +325,7 @@ public final class NodeSwitch implements AutoCloseable {
         return new ArrayList<>(
                 List.of(
                         steps.stopService(),
-                        steps.completeDatabase(),
+                        steps.completeDatabase(DataDirectory.OF_SYSTEM),
                         steps.disableService(),
                         steps.startPmxcfs(before)));
     }

@@ -108,14 +108,17 @@ final class SwitchSteps {
                 });
     }
 
-    /** pmxcfs reads only the database, which lacks the last changes after a crash of jpmxcfs. */
-    Step completeDatabase() {
+    /**
+     * pmxcfs reads only the database. That lacks the last changes after a crash of jpmxcfs, and
+     * after a restart whose next daemon did not start.
+     */
+    Step completeDatabase(DataDirectory data) {
         return new Step(
                 "make sure that config.db has all changes",
                 () -> {
                     try {
-                        if (!DataDirLock.isTaken(DataDirectory.OF_SYSTEM)) {
-                            StoppedNode.completeDatabase(DataDirectory.OF_SYSTEM, notices);
+                        if (!DataDirLock.isTaken(data)) {
+                            StoppedNode.completeDatabase(data, notices);
                         }
                     } catch (IOException failed) {
                         // The way back must also be open where jpmxcfs cannot read its data.
