@@ -404,9 +404,9 @@ public final class Materializer implements AutoCloseable {
         }
     }
 
-    /** Ends the flushes in the background, and waits for one that is under way, 30 s at most. */
+    /** Ends the flushes in the background, and waits for one that is under way. */
     public void stopFlushing() {
-        flushing.stop();
+        flushing.stopWithoutLimit();
     }
 
     private void commitPending() throws IOException {

@@ -124,6 +124,12 @@ public final class BackgroundTask implements AutoCloseable {
         return DaemonThreads.join(thread, STOP_MILLIS_MAX);
     }
 
+    /** As {@link #stop}, for a step that waits only for the disk, however slow that is. */
+    public void stopWithoutLimit() {
+        stop();
+        DaemonThreads.join(thread, Long.MAX_VALUE);
+    }
+
     @Override
     public void close() {
         stop();

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.node;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Node extends NodePart implements Mounted {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    /** A handful of syncs during a backup, with a margin. */
+    private static final Duration SYNCS_WITHIN = Duration.ofMinutes(3);
 
     private final long startMillis = System.currentTimeMillis();
     private final NodeConfig config;
@@ -147,6 +151,7 @@ public final class Node extends NodePart implements Mounted {
     /** Waits for the syncs of an election and of the background while clients are still served. */
     private void prepareRestart(NodeStorage storage) {
         if (isRestart) {
+            ServiceNotice.extendTimeout("serving until the disk has finished", SYNCS_WITHIN);
             engine.ordering().prepareLeave();
             storage.prepareLeave();
         }

@@ -335,8 +335,8 @@ final class NodeStorage extends NodePart {
 
     /** Ends the syncs in the background, since a process cannot end during one. */
     void prepareLeave() {
+        materializer.stopFlushing(); // first, as it would begin the next flush meanwhile
         audit.leave();
-        materializer.stopFlushing();
         journal.stopSyncing();
     }
 

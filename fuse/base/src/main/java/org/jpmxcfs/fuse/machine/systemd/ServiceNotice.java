@@ -25,7 +25,7 @@ public final class ServiceNotice {
     }
 
     /** The start or stop is delayed, and may take this long from now on. */
-    static void extendTimeout(String reason, Duration limit) {
+    public static void extendTimeout(String reason, Duration limit) {
         send(
                 "EXTEND_TIMEOUT_USEC="
                         + TimeUnit.MICROSECONDS.convert(limit)
