@@ -13,11 +13,13 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.raft.node.BlockingLoop;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -98,9 +100,7 @@ class StandInLoopTest {
 
         // when the work ends during that task
         disk.complete(null);
-        while (!done.isDone() && !waitsForTheLoop(own)) {
-            Thread.yield();
-        }
+        Polling.await(Duration.ofMinutes(1), () -> done.isDone() || waitsForTheLoop(own));
         boolean wasDoneBesideTheTask = done.isDone();
         released.complete(null);
 
