@@ -404,6 +404,11 @@ public final class Materializer implements AutoCloseable {
         }
     }
 
+    /** Lets no further flush begin in the background, and returns at once. */
+    public void askToStopFlushing() {
+        flushing.askToStop();
+    }
+
     /** Ends the flushes in the background, and waits for one that is under way. */
     public void stopFlushing() {
         flushing.stopWithoutLimit();

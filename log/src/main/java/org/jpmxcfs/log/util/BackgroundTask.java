@@ -119,14 +119,19 @@ public final class BackgroundTask implements AutoCloseable {
 
     /** Wakes the thread for the last time, and waits until it has ended; false after 30 s. */
     public boolean stop() {
+        askToStop();
+        return DaemonThreads.join(thread, STOP_MILLIS_MAX);
+    }
+
+    /** Lets no further step begin, and returns at once. */
+    public void askToStop() {
         isStopped = true;
         wake();
-        return DaemonThreads.join(thread, STOP_MILLIS_MAX);
     }
 
     /** As {@link #stop}, for a step that waits only for the disk, however slow that is. */
     public void stopWithoutLimit() {
-        stop();
+        askToStop();
         DaemonThreads.join(thread, Long.MAX_VALUE);
     }
 

@@ -28,6 +28,7 @@ final class HistoryChild {
     private static final long CHECK_MINUTES_MAX = 10;
     private static final int SIGNALLED = 128;
     private static final Duration END_WITHIN = Duration.ofSeconds(1);
+    private static final Duration GONE_WITHIN = Duration.ofSeconds(20);
 
     private final Process process;
     private final Link link;
@@ -196,9 +197,21 @@ final class HistoryChild {
                 : "exited with status " + status;
     }
 
+    /**
+     * Waits until a killed process is gone, which takes as long as its last call to a busy disk.
+     * Systemd starts no next daemon before that, so clients would wait if this one ended first.
+     */
+    void awaitGone() {
+        awaitEnd(GONE_WITHIN);
+    }
+
     private boolean awaitEnd() {
+        return awaitEnd(END_WITHIN);
+    }
+
+    private boolean awaitEnd(Duration limit) {
         try {
-            return process.waitFor(END_WITHIN.toNanos(), TimeUnit.NANOSECONDS);
+            return process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             return false;

@@ -316,5 +316,6 @@ final class HistorySupervisor implements AutoCloseable {
         }
         task.close();
         child.ifPresent(HistoryChild::kill);
+        child.ifPresent(HistoryChild::awaitGone);
     }
 }

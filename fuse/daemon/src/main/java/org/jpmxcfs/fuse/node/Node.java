@@ -116,6 +116,7 @@ public final class Node extends NodePart implements Mounted {
         // before it.
         started(storage.retention()).start();
         storage.beginAudit(engine);
+        started(() -> beginRestart(storage));
         engine.follow();
         memory.start(List.of(config.data().path(), config.data().journal())); // it may be a link
         // A script may use the web UI at once. At a boot, Corosync must not wait for it.
@@ -148,10 +149,17 @@ public final class Node extends NodePart implements Mounted {
         notices.add(paragraph);
     }
 
+    /** Lets a slow flush end while the other parts stop, and begins no further one. */
+    private void beginRestart(NodeStorage storage) {
+        if (isRestart) {
+            ServiceNotice.extendTimeout("serving until the disk has finished", SYNCS_WITHIN);
+            storage.materializer().askToStopFlushing();
+        }
+    }
+
     /** Waits for the syncs of an election and of the background while clients are still served. */
     private void prepareRestart(NodeStorage storage) {
         if (isRestart) {
-            ServiceNotice.extendTimeout("serving until the disk has finished", SYNCS_WITHIN);
             engine.ordering().prepareLeave();
             storage.prepareLeave();
         }

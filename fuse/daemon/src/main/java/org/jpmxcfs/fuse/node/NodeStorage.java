@@ -335,7 +335,7 @@ final class NodeStorage extends NodePart {
 
     /** Ends the syncs in the background, since a process cannot end during one. */
     void prepareLeave() {
-        materializer.stopFlushing(); // first, as it would begin the next flush meanwhile
+        materializer.stopFlushing();
         audit.leave();
         journal.stopSyncing();
     }
