@@ -13,22 +13,32 @@ import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
  */
 record DatabaseOpening(Path file) {
 
-    /** Creates or checks the file, and returns its state. */
-    DatabasePosition prepare() throws StoreException {
+    /** Opens the connection that writes a prepared database. */
+    @FunctionalInterface
+    interface Writing<T> {
+        T open(DatabasePosition state) throws SQLException, StoreException;
+    }
+
+    /** Creates or checks the file, and passes its state to {@code writing}. */
+    <T> T prepare(Writing<T> writing) throws SQLException, StoreException {
         refuseOtherFiles();
         if (DatabaseFiles.shape(file) != Shape.DATABASE) {
             create();
         }
+        // The last connection copies the log into the file when it closes, with two syncs, and the
+        // next one rewrites the log's index. The start after a kill must wait for neither, so a
+        // reader stays open meanwhile. Tables that are added must reach the file itself.
         if (DatabaseFiles.hasLog(file)) {
-            changeKeepingOurLog();
-        } else {
-            change();
+            try (Connection reader = SqliteConnections.reader(file)) {
+                if (Schema.kind(reader) == Schema.Kind.OURS) {
+                    return writing.open(change());
+                }
+            }
         }
-        DatabaseFiles.makePrivate(file); // only now is it known to be ours
-        return SqliteConnections.read(file, DatabasePosition::read);
+        return writing.open(change());
     }
 
-    private void change() throws StoreException {
+    private DatabasePosition change() throws StoreException {
         SqliteConnections.change(
                 file,
                 connection -> {
@@ -36,22 +46,8 @@ record DatabaseOpening(Path file) {
                     prepareTables(connection);
                     SqliteConnections.commit(connection);
                 });
-    }
-
-    /**
-     * The last connection copies the log when it closes, with two syncs, unless it only reads. The
-     * start after a kill must not wait for those. Tables that are added must reach the file itself.
-     */
-    private void changeKeepingOurLog() throws StoreException {
-        try (Connection last = SqliteConnections.reader(file)) {
-            if (Schema.kind(last) == Schema.Kind.OURS) {
-                change();
-                return;
-            }
-        } catch (SQLException e) {
-            throw StoreException.of(file, e);
-        }
-        change();
+        DatabaseFiles.makePrivate(file); // only now is it known to be ours
+        return SqliteConnections.read(file, DatabasePosition::read);
     }
 
     /**

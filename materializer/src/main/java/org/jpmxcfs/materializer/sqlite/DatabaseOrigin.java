@@ -51,7 +51,7 @@ public record DatabaseOrigin(Kind kind, DatabasePosition position) {
             return of(Kind.UNREADABLE);
         }
         try {
-            return SqliteConnections.read(file, DatabaseOrigin::of);
+            return SqliteConnections.inspect(file, DatabaseOrigin::of);
         } catch (StoreException e) {
             if (e.reason() == StoreException.Reason.DAMAGED) {
                 return of(Kind.UNREADABLE);

@@ -52,7 +52,7 @@ public final class OrphanedWal {
      */
     private static Optional<DatabasePosition> compareWithLog(DatabasePosition alone, Path database)
             throws SQLException {
-        try (Connection both = SqliteConnections.reader(database)) {
+        try (Connection both = SqliteConnections.inspector(database)) {
             DatabasePosition continued = DatabasePosition.read(both);
             if (!alone.journalId().equals(continued.journalId())) {
                 boolean isExchanged =
@@ -71,7 +71,7 @@ public final class OrphanedWal {
     }
 
     private static boolean isOfPmxcfs(Path database) {
-        try (Connection both = SqliteConnections.reader(database)) {
+        try (Connection both = SqliteConnections.inspector(database)) {
             return Schema.kind(both) == Schema.Kind.PMXCFS && DatabaseOrigin.isSound(both);
         } catch (SQLException mixture) {
             return false;

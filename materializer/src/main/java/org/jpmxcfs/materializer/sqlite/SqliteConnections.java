@@ -37,9 +37,25 @@ final class SqliteConnections {
         void on(Connection connection) throws SQLException, StoreException;
     }
 
+    @FunctionalInterface
+    private interface Opener {
+        Connection open(Path file) throws SQLException;
+    }
+
     /** Reads a file that may be in use. All queries see the same moment. */
     static <T> T read(Path file, Queries<T> queries) throws StoreException {
-        try (Connection connection = anyReader(file)) {
+        return read(file, SqliteConnections::anyReader, queries);
+    }
+
+    /** As {@link #read(Path, Queries)}, but through an {@link #inspector} if the file has a log. */
+    static <T> T inspect(Path file, Queries<T> queries) throws StoreException {
+        return DatabaseFiles.hasLog(file)
+                ? read(file, SqliteConnections::inspector, queries)
+                : read(file, queries);
+    }
+
+    private static <T> T read(Path file, Opener opener, Queries<T> queries) throws StoreException {
+        try (Connection connection = opener.open(file)) {
             beginReading(connection);
             return queries.on(connection);
         } catch (SQLException e) {
@@ -85,14 +101,22 @@ final class SqliteConnections {
         return open(file, SQLiteOpenMode.READWRITE, "");
     }
 
-    /**
-     * Opens for reading beside a writer. On a full disk the index of the log is only read, or built
-     * in memory if no writer has it open. This process cannot write until such a reader is closed.
-     */
+    /** Opens for reading beside a writer. On a full disk, this is an {@link #inspector}. */
     static Connection reader(Path file) throws SQLException {
+        return WalSpaceCheck.hasSpace(file, WalSpaceCheck.OPENING_BYTES)
+                ? open(file, SQLiteOpenMode.READONLY, "")
+                : inspector(file);
+    }
+
+    /**
+     * Opens for reading without changing an existing index of the log: the index is only read, or
+     * built in memory if no writer has it open. Any other first connection truncates and refills
+     * the index, which needs space, and waits for a busy disk. This process cannot write the
+     * database until the inspector is closed.
+     */
+    static Connection inspector(Path file) throws SQLException {
         if (Files.exists(DatabaseFiles.beside(file, "-shm"))) {
-            boolean hasSpace = WalSpaceCheck.hasSpace(file, WalSpaceCheck.OPENING_BYTES);
-            return open(file, SQLiteOpenMode.READONLY, hasSpace ? "" : "?readonly_shm=1");
+            return open(file, SQLiteOpenMode.READONLY, "?readonly_shm=1");
         }
         WalSpaceCheck.requireForOpening(file);
         return open(file, SQLiteOpenMode.READONLY, "");

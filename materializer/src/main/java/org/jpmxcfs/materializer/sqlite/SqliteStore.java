@@ -65,15 +65,20 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      */
     public static SqliteStore open(Path file) throws StoreException {
         try {
-            SqliteStore store = new SqliteStore(file, new DatabaseOpening(file).prepare());
-            store.writer();
-            store.writeDetector.replaced();
-            return store;
+            return new DatabaseOpening(file).prepare(state -> openPrepared(file, state));
         } catch (SQLException e) {
             return openOnFullDisk(file, StoreException.of(file, e));
         } catch (StoreException e) {
             return openOnFullDisk(file, e);
         }
+    }
+
+    private static SqliteStore openPrepared(Path file, DatabasePosition state)
+            throws SQLException, StoreException {
+        SqliteStore store = new SqliteStore(file, state);
+        store.writer();
+        store.writeDetector.replaced();
+        return store;
     }
 
     private static SqliteStore openOnFullDisk(Path file, StoreException trouble)
@@ -356,10 +361,9 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             if (hasReader) {
                 ownReader.close();
             }
-            if (awaitsSpace) {
-                new DatabaseOpening(file).prepare();
-            }
-            return new RowWriter(file);
+            return awaitsSpace
+                    ? new DatabaseOpening(file).prepare(state -> new RowWriter(file))
+                    : new RowWriter(file);
         } finally {
             if (hasReader) {
                 renewReader();

@@ -1,0 +1,53 @@
+package org.jpmxcfs.materializer.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each rewrite of the index of the write-ahead log waits for a busy disk, for seconds on XFS. */
+class WalIndexTest {
+    private static final FileTime LONG_AGO = FileTime.fromMillis(0);
+
+    @TempDir private Path directory;
+
+    @Test
+    void shouldCheckTheDatabaseOfAKilledDaemonWithoutRewritingTheIndex() throws Exception {
+        // given a commit that is only in the log
+        DatabasePosition committed =
+                new DatabasePosition(
+                        Optional.of(UUID.randomUUID()), 7, 0, SqliteStore.UNTOUCHED_VERSION);
+        Path database = leftByAKillAt(committed);
+        Path index = Files.setLastModifiedTime(DatabaseFiles.beside(database, "-shm"), LONG_AGO);
+
+        // when
+        Optional<DatabasePosition> ofAnother = OrphanedWal.ofAnother(database);
+        DatabaseOrigin origin = DatabaseOrigin.of(database);
+
+        // then
+        assertEquals(Optional.empty(), ofAnother);
+        assertEquals(new DatabaseOrigin(DatabaseOrigin.Kind.OURS, committed), origin);
+        assertEquals(LONG_AGO, Files.getLastModifiedTime(index));
+    }
+
+    private Path leftByAKillAt(DatabasePosition position) throws Exception {
+        Path running = directory.resolve("running.db");
+        Path killed = directory.resolve("killed.db");
+        try (RowWriter writer =
+                new DatabaseOpening(running).prepare(state -> new RowWriter(running))) {
+            writer.commit(position);
+            for (String ending : List.of("", "-wal", "-shm")) {
+                Files.copy(
+                        DatabaseFiles.beside(running, ending),
+                        DatabaseFiles.beside(killed, ending));
+            }
+        }
+        return killed;
+    }
+}
