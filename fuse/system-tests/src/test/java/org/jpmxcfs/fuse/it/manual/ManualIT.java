@@ -48,28 +48,21 @@ class ManualIT {
     @Tag("short")
     void shouldPrintWhatTheReadmeShowsToAnOrdinaryUser() throws IOException {
         isOrdinaryUser = true;
-        typeAndCompare(Pages.README, withoutBenchmarks(Pages.README), Likeness.ONE_MACHINE);
+        typeAndCompare(Pages.README, Example.allOf(Pages.README), Likeness.ONE_MACHINE);
     }
 
     @Test
     void shouldPrintWhatTheTourShowsToAnOrdinaryUser() throws IOException {
         isOrdinaryUser = true;
-        typeAndCompare(Pages.TOUR, withoutBenchmarks(Pages.TOUR), Likeness.ONE_MACHINE);
+        typeAndCompare(Pages.TOUR, Example.allOf(Pages.TOUR), Likeness.ONE_MACHINE);
     }
 
     @ParameterizedTest
     @MethodSource("pagesWithExamples")
     void shouldPrintWhatThePageShows(Path page) throws IOException {
-        List<Example> examples = withoutBenchmarks(page);
+        List<Example> examples = Example.allOf(page);
         boolean isCluster = examples.stream().map(Example::machine).distinct().count() > 1;
         typeAndCompare(page, examples, isCluster ? Likeness.CLUSTER : Likeness.ONE_MACHINE);
-    }
-
-    /** A benchmark would rebuild the program under test; .ci/run runs it after the tests. */
-    private static List<Example> withoutBenchmarks(Path page) throws IOException {
-        return Example.allOf(page).stream()
-                .filter(example -> !example.command().startsWith("bench/run "))
-                .toList();
     }
 
     private void typeAndCompare(Path page, List<Example> examples, Likeness likeness)

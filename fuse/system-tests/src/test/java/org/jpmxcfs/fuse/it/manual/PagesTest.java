@@ -27,7 +27,8 @@ class PagesTest {
     private static final Path CONTRIBUTING = Pages.README.resolveSibling("CONTRIBUTING.md");
     private static final Pattern CODE_NAME =
             Pattern.compile("`[A-Z]\\w+(Test|IT)`|`[0-9a-f]{7,8}`");
-    private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
+    private static final Pattern LINK =
+            Pattern.compile("(?m)(?:]\\(|^\\[\\w+]: )(?!https?:)([^)\\s]+)");
     private static final Pattern SCAFFOLDING = Pattern.compile("\\bPATH=|\\bsleep \\d");
 
     /** How messages and comments name a page, and perhaps its heading. */
