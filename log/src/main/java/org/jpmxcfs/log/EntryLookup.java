@@ -2,7 +2,10 @@ package org.jpmxcfs.log;
 
 import org.jpmxcfs.log.model.Entry;
 
-/** Reads many single entries by their positions, fastest in ascending order. One thread. */
+/**
+ * Reads many single entries by their recorded positions. An implementation may keep a segment open
+ * between calls, so it is fastest in ascending order, and only one thread at a time may use it.
+ */
 @FunctionalInterface
 public interface EntryLookup extends AutoCloseable {
     /** See {@link EntrySource#entry}. */

@@ -15,25 +15,34 @@ import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.Mutation;
 
 /**
- * Divides a segment into the blocks that are compressed.
+ * Divides a segment into the blocks that are compressed separately.
  *
- * <p>Large blocks compress best, but a rebuild of the database inflates one for each file. So the
- * last save of each file in the segment gets a small block. A save is a write and the next rename
- * by the same node, as Proxmox makes them; a wrong guess only costs time.
+ * <p>Large blocks compress best, but a rebuild of the database must inflate a whole block for each
+ * file that it reads. The last save of each file in the segment therefore gets a small block. A
+ * <em>save</em> is a write followed by a rename from the same node, which is how Proxmox replaces a
+ * file. A wrong guess costs only time: a block always begins at a record, so every layout can be
+ * read.
+ *
+ * <p>An instance exists only during one call of {@link #find}, on the caller's thread.
  */
 final class BlockLayout {
     private static final int BLOCK_BYTES = 256 << 10;
     private static final int SMALL_BLOCK_BYTES = 16 << 10;
 
-    /** Limits the memory if names are never used again. */
+    /** The most files whose saves are tracked. This bounds the memory if names never repeat. */
     private static final int FILES_MAX = 50_000;
 
-    private final Map<Integer, Long> lastWrites = new HashMap<>(); // offsets, by origin
-    private final Map<Location, Long> lastSaves = new HashMap<>(); // offsets of writes, by file
+    /** By origin node, the offset of its last write that no rename has followed yet. */
+    private final Map<Integer, Long> lastWrites = new HashMap<>();
+
+    /** By the target of a rename, the offset of the write that began the file's last save. */
+    private final Map<Location, Long> lastSaves = new HashMap<>();
 
     private BlockLayout() {}
 
-    /** Adds the blocks of a segment to an empty list. The first one ends with the first record. */
+    /**
+     * Adds the blocks of a segment to an empty list. The first block ends after the first record.
+     */
     static SegmentScan.Found find(Path file, List<Block> blocks) throws IOException {
         BlockLayout layout = new BlockLayout();
         SegmentScan.walk(file, layout::noteSave);
@@ -54,7 +63,11 @@ final class BlockLayout {
                 });
     }
 
-    /** Once a block has reached a save, it continues only to a save that leaves it small. */
+    /**
+     * Whether the block that began at {@code start} ends before the record at {@code offset}. A
+     * block without a save grows to the full size. A block with a save continues only if the next
+     * save is near enough to keep the block small.
+     */
     private static boolean endsAt(long offset, long start, NavigableSet<Long> saves) {
         return saves.ceiling(start) <= offset
                 ? saves.ceiling(offset) - start >= SMALL_BLOCK_BYTES

@@ -26,27 +26,45 @@ import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.model.Entry;
 
 /**
- * The files of a journal directory that may be damaged, or mixed with those of a backup. It selects
- * the segments that count, reads past damage, and repairs it. A repair fails with {@code IN_USE}
- * while another process writes the journal. One thread.
+ * Examines and repairs a journal directory whose files may be damaged, or mixed with the files of a
+ * backup.
+ *
+ * <p>It is used in three stages. {@link #in} selects the segments that belong to the journal.
+ * {@link #check} reads them, continues past any damage, and lists the gaps. The methods that read
+ * entries or repair files then work on the result of the last check.
+ *
+ * <p>The selected segments all belong to one journal, and both their numbers and their cycles
+ * ascend. Selecting and checking change no segment. A repair holds the writer's lock, and fails
+ * with {@code IN_USE} while another process writes the journal.
+ *
+ * <p>This class is not thread-safe.
  */
 public final class JournalFiles {
     private final Path directory;
-    private final List<Segment> selected = new ArrayList<>(); // by number; some may be missing
+
+    /** The segments of the journal in the order of their numbers. Some numbers may be missing. */
+    private final List<Segment> selected = new ArrayList<>();
+
+    /** Files of another journal or continuation, and older files with a damaged first record. */
     private final List<Path> rejected = new ArrayList<>();
-    // Files after the newest segment whose first record is damaged.
+
+    /** The files that follow the newest selected segment and have a damaged first record. */
     private final TreeMap<Path, SegmentScan.First> damagedEnd = new TreeMap<>();
+
     private boolean isForked;
     private TearCheck tearCheck = (entries, index) -> false;
 
-    // As the last check has found them.
+    // The remaining fields hold the result of the last check.
     private final List<Segment> segments = new ArrayList<>(); // with stand-ins for missing ones
     private final List<Path> unusable = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
     private Ballot ballot = Ballot.NONE;
     private long committedIndex;
 
-    /** Recognizes a segment that was {@linkplain #fill filled} beside one that was not. */
+    /**
+     * Recognizes a <em>tear</em>: a segment that a repair has {@linkplain #fill filled} lies next
+     * to one from before that repair.
+     */
     @FunctionalInterface
     public interface TearCheck {
         /** Whether the first entry of a segment cannot follow the entry before it. */
@@ -58,8 +76,9 @@ public final class JournalFiles {
     }
 
     /**
-     * Reads the first record of each segment. The first of the {@code preferred} journals that has
-     * a segment counts, otherwise that of the newest segment.
+     * Selects the segments of one journal by the first record of each file. It takes the first of
+     * the {@code preferred} journals that has a segment in the directory, or else the journal of
+     * the newest segment.
      */
     public static JournalFiles in(Path directory, List<UUID> preferred) throws JournalException {
         JournalFiles files = new JournalFiles(directory);
@@ -156,11 +175,11 @@ public final class JournalFiles {
     // --- reading --------------------------------------------------------------------------------
 
     /**
-     * Reads the newest segment, those with entries after the covered index, and those that look
-     * incomplete or precede a missing one.
+     * Searches the journal for damage. It reads the newest segment, the segments with entries after
+     * the covered index, and any segment that looks incomplete or precedes a missing one.
      *
-     * @param baseIndex the entries after this one are expected. Damage in segments that hold only
-     *     earlier ones makes those segments stale
+     * @param baseIndex the journal must hold all entries after this index. If segments with only
+     *     earlier entries are damaged, they are reported as unusable instead of as a gap
      * @param progress gets the index of each record
      */
     public JournalInventory check(JournalConfig config, long baseIndex, LongConsumer progress)
@@ -170,7 +189,7 @@ public final class JournalFiles {
         unusable.clear();
         unusable.addAll(rejected);
         SegmentWalk walk = new SegmentWalk(config.coveredIndex());
-        List<Segment> followers = new ArrayList<>(); // of the segments that were read
+        List<Segment> followers = new ArrayList<>(); // the successor of each segment that was read
         try {
             for (int i = 0; i < selected.size(); i++) {
                 Segment segment = selected.get(i);
@@ -335,7 +354,10 @@ public final class JournalFiles {
                         && gap.kind() != Damage.Kind.BAD_BLOCK);
     }
 
-    /** The entries of the last {@link #check}, up to this one. Reading one in a gap fails. */
+    /**
+     * The entries that the last {@link #check} found, up to {@code lastIndex}. Reading an entry in
+     * a gap fails.
+     */
     public EntrySource entries(long lastIndex) {
         return new ReadOnlyJournal.Snapshot(new SegmentTable(segments), lastIndex, () -> {});
     }
@@ -383,7 +405,7 @@ public final class JournalFiles {
         }
     }
 
-    /** Gives the unusable files of the last {@link #check} dated names, and returns these. */
+    /** Renames the unusable files of the last {@link #check}, and returns their dated names. */
     public List<Path> setUnusableAside(Instant now) throws IOException {
         List<Path> kept = new ArrayList<>();
         for (Path file : unusable) {
@@ -413,8 +435,8 @@ public final class JournalFiles {
     }
 
     /**
-     * Adds an empty segment if one of these gaps is in the newest, which a writer requires to be
-     * intact.
+     * Appends an empty segment if one of the remaining gaps is in the newest segment, because a
+     * writer requires the newest segment to be intact.
      *
      * @param lastIndex the last entry of the journal
      */
@@ -453,7 +475,7 @@ public final class JournalFiles {
                 .orElseThrow();
     }
 
-    /** Whether a {@link #fill} would replace the newest segment, in which a writer may be. */
+    /** Whether a {@link #fill} would replace the newest segment, which a writer may have open. */
     public boolean fillsNewest(List<Gap> filled, List<EntryRange> replaced) {
         SegmentStart newest = segments.get(segments.size() - 1).start();
         return filled.stream().anyMatch(gap -> gap.segment() >= newest.number())
@@ -461,8 +483,8 @@ public final class JournalFiles {
     }
 
     /**
-     * Writes the segments with these gaps again. Returns the dated names of the former files. Call
-     * {@link #setUnusableAside} first.
+     * Rewrites the segments that contain these gaps, with substitutes for the replaced entries.
+     * Returns the dated names of the former files. Call {@link #setUnusableAside} first.
      *
      * @param replaced the entries of the gaps, and any others, that {@code substitutes} supplies
      */

@@ -10,7 +10,7 @@ import org.jpmxcfs.log.EntryRange;
 /**
  * What a journal directory holds, including the entries that follow damage.
  *
- * @param journal the journal that counts; empty if no segment of any can be identified
+ * @param journal the ID of the selected journal; empty if no file can be identified as a segment
  * @param lastIndex the newest entry that is known; {@code firstIndex - 1} if there is none
  * @param committedIndex see {@link ChronicleJournal#committedIndex}
  * @param isStopped whether the journal ends with a clean stop, and no writer has opened it since
@@ -53,7 +53,7 @@ public record JournalInventory(
             return first <= last;
         }
 
-        /** The same gap, as one that a power failure explains or not. */
+        /** A copy of this gap that says whether a power failure explains it. */
         public Gap withPowerCut(boolean isExplained) {
             return new Gap(kind, file, segment, offset, first, last, isOpenEnded, isExplained);
         }

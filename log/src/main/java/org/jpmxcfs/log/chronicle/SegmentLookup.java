@@ -15,8 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads single entries, and keeps their segment open in between. A new reader would search the
- * blocks of a compressed segment again for each. One thread.
+ * Reads single entries by their recorded positions, and keeps the current segment open between
+ * calls. Opening a reader for each entry would search the blocks of a compressed segment every
+ * time.
+ *
+ * <p>A position is only a hint. The record found there is returned only if it is intact and has the
+ * requested index; otherwise the entry is read through the {@link EntrySource}. At most one segment
+ * is open at a time.
+ *
+ * <p>This class is not thread-safe.
  */
 final class SegmentLookup implements EntryLookup {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLookup.class);
@@ -25,6 +32,8 @@ final class SegmentLookup implements EntryLookup {
     private final SegmentTable segments;
     private final RecordCodec codec = new RecordCodec();
     private SegmentBytes bytes; // null while no segment is open
+
+    /** The number of the segment that {@link #bytes} reads. */
     private long openNumber;
 
     SegmentLookup(EntrySource entries, SegmentTable segments) {

@@ -9,7 +9,16 @@ import java.util.Optional;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 
-/** Reads the intact records of segments, also those that follow damage. */
+/**
+ * Reads the intact records of consecutive segments, including those that follow damage, and reports
+ * the gaps between them.
+ *
+ * <p>The caller passes the segments in order, because the last index, the ballot and the committed
+ * index carry over from one segment to the next. The receiver gets a record only if it is intact
+ * and can follow the records before it, directly or after a reported gap.
+ *
+ * <p>This class is not thread-safe.
+ */
 final class SegmentWalk {
     @FunctionalInterface
     interface Receiver {
@@ -18,8 +27,15 @@ final class SegmentWalk {
 
     private final JournalScan.Records records;
     private final List<Gap> gaps = new ArrayList<>(); // of the present segment
-    private Optional<Damage.Kind> damage = Optional.empty(); // since the last accepted record
-    private long goodBytes; // of the segment, up to the last accepted record
+
+    /** The first damage since the last accepted record; empty if there was none. */
+    private Optional<Damage.Kind> damage = Optional.empty();
+
+    /**
+     * The offset after the last accepted record of the present segment, where a gap would begin.
+     */
+    private long goodBytes;
+
     private boolean isClosed;
 
     /** Entries up to {@code coveredIndex} are not decoded. */
@@ -30,7 +46,8 @@ final class SegmentWalk {
     /**
      * Passes on the records of a segment that are intact and in order, and returns its gaps.
      *
-     * @param end an entry that the segment must reach; the largest long for the newest segment
+     * @param end the index that the segment must reach; {@code Long.MAX_VALUE} for the newest
+     *     segment
      */
     List<Gap> read(Segment segment, long end, Receiver receiver) throws IOException {
         gaps.clear();

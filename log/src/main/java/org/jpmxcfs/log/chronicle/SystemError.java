@@ -12,8 +12,9 @@ import java.util.UUID;
 import net.openhft.posix.PosixAPI;
 
 /**
- * Errors of Linux that the JDK has no exception for. It drops the number, and keeps the text that
- * the C library has for it in the language of this process. So the number is looked up there, too.
+ * Linux errors for which the JDK has no exception class. The JDK drops the error number and keeps
+ * only the C library's message, in the language of this process. An error is therefore recognized
+ * by asking the C library for the message of its number, and searching the exception for that text.
  */
 public enum SystemError {
     EIO(5),
@@ -52,7 +53,10 @@ public enum SystemError {
                 : Optional.empty();
     }
 
-    /** Whether a file exists. Unlike {@link Files#exists}, it fails if the disk does not say. */
+    /**
+     * Whether a file exists. Unlike {@link Files#exists}, this throws if an I/O error or a damaged
+     * file system prevents the answer.
+     */
     public static boolean exists(Path file) throws IOException {
         try {
             file.getFileSystem().provider().checkAccess(file);
@@ -74,9 +78,12 @@ public enum SystemError {
     }
 
     /**
-     * Runs a read; empty if it meets a bad block, which is damage like wrong bytes. That is {@link
-     * #EIO} before and after the disk has completed a write. A disk that fails as a whole throws
-     * instead, and one that has failed for a moment answers the second read.
+     * Runs a read, and returns empty if it hits a bad block, which callers treat like any other
+     * damaged data.
+     *
+     * <p>A block counts as bad if the read fails twice with {@link #EIO} although a trial write to
+     * the same disk does not. If the trial write fails with that error too, the whole disk is
+     * failing, and the exception is thrown. After a transient error, the second read succeeds.
      */
     public static <T> Optional<T> unlessBadBlock(Path file, Read<T> read) throws IOException {
         for (boolean isRepeated = false; ; isRepeated = true) {

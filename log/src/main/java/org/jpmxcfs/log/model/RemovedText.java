@@ -4,18 +4,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Stands for the removed end of a request or a log line: {@code <****>}, of the same length. It is
- * printable, because members of all versions pass log lines on to Proxmox.
+ * The mask that replaces the redacted end of a request or a log line. It has the form {@code
+ * <****>} and is as long as the text that it replaces. It is printable, because members of all
+ * versions pass log lines on to Proxmox.
  */
 public final class RemovedText {
-    /** The length of the shortest mark. */
+    /** The length of the shortest mask. */
     public static final int LENGTH_MIN = 4;
 
     private static final Pattern MARK = Pattern.compile("<\\*{2,}>");
 
     private RemovedText() {}
 
-    /** Replaces all but the first characters; the same text if too few follow them. */
+    /**
+     * Masks everything after the first {@code keptLength} characters. The text is returned
+     * unchanged if the rest is shorter than {@link #LENGTH_MIN}.
+     */
     public static String keeping(int keptLength, String text) {
         int length = text.length() - keptLength;
         return length < LENGTH_MIN
@@ -23,7 +27,7 @@ public final class RemovedText {
                 : text.substring(0, keptLength) + '<' + "*".repeat(length - 2) + '>';
     }
 
-    /** The number of characters before the mark; all of them if there is none. */
+    /** The number of characters before the mask; the whole length if there is no mask. */
     public static int keptLength(String text) {
         Matcher mark = MARK.matcher(text);
         return mark.find() ? mark.start() : text.length();
@@ -33,7 +37,7 @@ public final class RemovedText {
         return keptLength(text) < text.length();
     }
 
-    /** Whether the request or the log line of an entry has lost its end. */
+    /** Whether the request or the log line of an entry contains a mask. */
     public static boolean isIn(Entry entry) {
         return isIn(entry.by().apiRequest())
                 || (entry.mutation() instanceof Mutation.LogMessage line && isIn(line.text()));

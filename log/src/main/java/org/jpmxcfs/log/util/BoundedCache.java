@@ -6,15 +6,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A map with a limit in bytes, which evicts the least recently used values. Thread-safe. */
+/**
+ * A map with a limit in bytes, which evicts the least recently used values. The caller states the
+ * size of each value. The total stays within the limit, unless a single value exceeds the limit;
+ * that value is then the only one in the cache.
+ *
+ * <p>Any thread may call it; all methods are synchronized.
+ */
 public final class BoundedCache<K, V> {
-    /** Counted for each value besides its size, so that empty ones are limited too. */
+    /** Added to the size of each value, so that the number of empty values is limited too. */
     private static final int OVERHEAD_BYTES = 128;
 
     private record Sized<V>(V value, long bytes) {}
 
     private final long bytesMax;
     private final Map<K, Sized<V>> values = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The sum of the sizes of all values, including their overhead. */
     private long bytes;
 
     public BoundedCache(long bytesMax) {
@@ -27,7 +35,9 @@ public final class BoundedCache<K, V> {
         return found == null ? null : found.value;
     }
 
-    /** Adds or replaces a value, and returns the evicted ones. The new one stays in any case. */
+    /**
+     * Adds or replaces a value, and returns the evicted ones. The new value is never among them.
+     */
     public synchronized List<V> put(K key, V value, long size) {
         remove(key);
         bytes += size + OVERHEAD_BYTES;

@@ -11,14 +11,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tells whether the kernel has much data to write to its disks, as from the first moments of a
- * backup. Other writes may then stall. For one thread at a time.
+ * Tells whether the kernel has a large amount of data waiting to be written to disk, as it has soon
+ * after a backup starts. Other writes may stall in that state, so the journal then stops writing
+ * through mapped pages.
+ *
+ * <p>The answer comes from {@code /proc/meminfo}, covers all disks of the machine, and is reused
+ * for 100 ms. Only one thread at a time may use an instance.
  */
 public final class DirtyPages {
-    /** A quiet host has a few MiB. A slow disk needs most of a second for this. */
+    /**
+     * The threshold. An idle host has a few MiB of dirty pages, while a slow disk needs most of a
+     * second to write this amount.
+     */
     private static final long MANY_KIB = 32 << 10;
 
-    /** Reading the kernel's figures takes as long as many appends. */
+    /** How long an answer is reused, because reading the figures takes as long as many appends. */
     private static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final Pattern FIGURES =
@@ -30,7 +37,7 @@ public final class DirtyPages {
     private long validUntilNanos;
     private boolean areMany;
 
-    /** Those of this machine. */
+    /** Reads the figures of this machine. */
     public DirtyPages() {
         this(Path.of("/proc/meminfo"), System::nanoTime);
     }
@@ -41,7 +48,9 @@ public final class DirtyPages {
         this.validUntilNanos = nanoClock.getAsLong();
     }
 
-    /** False if the kernel does not say. */
+    /**
+     * Whether the dirty pages have reached the threshold; false if the kernel does not report them.
+     */
     public boolean areMany() {
         long nowNanos = nanoClock.getAsLong();
         if (nowNanos - validUntilNanos >= 0) {

@@ -11,8 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a disk syncs quickly at present, without waiting for a slow one. Work that
- * syncs, and that can be postponed, asks first. For one thread at a time.
+ * Finds out whether a disk currently syncs quickly, without waiting for a slow sync to finish. Work
+ * that needs syncs and can be postponed asks this probe first.
+ *
+ * <p>Each trial sync runs on a new thread, and at most one runs at a time. While a slow one is
+ * still running, the disk counts as slow and no further trial begins. Only one thread at a time may
+ * call {@link #isQuick}.
  */
 public final class DiskProbe {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
@@ -20,7 +24,10 @@ public final class DiskProbe {
     private final Runnable sync;
     private final long quickNanosMax;
     private final long validNanos;
-    private CountDownLatch ended = new CountDownLatch(0); // the newest sync
+
+    /** Reaches zero when the newest trial sync has ended. */
+    private CountDownLatch ended = new CountDownLatch(0);
+
     private long validUntilNanos = System.nanoTime();
     private boolean isQuick;
 
@@ -36,7 +43,10 @@ public final class DiskProbe {
         this.validNanos = valid.toNanos();
     }
 
-    /** Creates, syncs and deletes a file. A failure is left to the work that has asked. */
+    /**
+     * Creates, syncs and deletes a file. A failure is ignored, because the work that asked for the
+     * probe will meet and report it.
+     */
     public static void syncNewFile(Path file) {
         try {
             try {
@@ -49,7 +59,10 @@ public final class DiskProbe {
         }
     }
 
-    /** Whether the newest sync was quick. Waits for a new one only as long as a quick one takes. */
+    /**
+     * Whether the newest trial sync was quick. If that result has expired, this starts another
+     * trial and waits for it, but no longer than a quick sync may take.
+     */
     public boolean isQuick() {
         if (ended.getCount() == 0 && System.nanoTime() - validUntilNanos >= 0) {
             isQuick = probe();

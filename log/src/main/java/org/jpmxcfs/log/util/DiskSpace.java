@@ -15,8 +15,12 @@ import org.jpmxcfs.log.DurableFiles;
 public final class DiskSpace {
     private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
-    // Ext4 keeps a fiftieth of a disk, but no more than this, even from root, and calls it free.
+    /**
+     * Ext4 withholds a fiftieth of a disk, up to this limit, even from root, but still reports that
+     * space as free.
+     */
     private static final long EXT4_OWN_BYTES_MAX = 16 << 20;
+
     private static final int EXT4_OWN_PART = 50;
 
     private static final Path MOUNTS = Path.of("/proc/self/mounts");
@@ -52,8 +56,9 @@ public final class DiskSpace {
     }
 
     /**
-     * The type of a directory's file system; empty if unknown, as for the root of a chroot. Of two
-     * mounts at one place, the JDK's {@code FileStore} would name the hidden one.
+     * The type of a directory's file system; empty if unknown, as for the root of a chroot. The
+     * JDK's {@code FileStore} is not used, because it reports the hidden file system when two are
+     * mounted at the same point.
      */
     private static String fileSystem(Path directory) {
         try {

@@ -9,11 +9,13 @@ import java.util.Optional;
 import jnr.ffi.LibraryLoader;
 
 /**
- * An exclusive lock on a file or directory, by flock(2). It ends when it is closed, or with its
- * process.
+ * An exclusive lock on a file or directory, taken with flock(2). An instance holds the lock from
+ * its creation until it is closed or the process ends. Any thread may close it, and closing it
+ * again has no effect.
  *
- * <p>The JDK locks by fcntl(2), which pmxcfs does not see. Such a lock also admits the process that
- * holds it, and ends when that process closes any descriptor of the file.
+ * <p>The JDK's file locks are unsuitable, because they use fcntl(2). pmxcfs does not see such a
+ * lock, it does not exclude the process that holds it, and it is released as soon as that process
+ * closes any descriptor of the file.
  */
 public final class Flock implements AutoCloseable {
     private static final int O_RDONLY = 0;
@@ -43,7 +45,7 @@ public final class Flock implements AutoCloseable {
         this.descriptor = descriptor;
     }
 
-    /** Takes the lock without waiting; empty if it is held, also by this process. */
+    /** Takes the lock without waiting; empty if any process holds it, including this one. */
     public static Optional<Flock> tryTake(Path path) throws IOException {
         int access = Files.isDirectory(path) ? O_RDONLY : O_RDWR; // NFS needs a writer
         int descriptor = CALLS.open(path.toString(), access | O_CLOEXEC);

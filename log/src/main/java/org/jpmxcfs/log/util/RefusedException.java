@@ -1,6 +1,9 @@
 package org.jpmxcfs.log.util;
 
-/** A request that was not carried out. Programs get its reason and its remedy apart. */
+/**
+ * A request that was not carried out. The reason and the remedy are kept separately, so that
+ * programs need not parse the message.
+ */
 public class RefusedException extends UserException {
     private static final long serialVersionUID = 1L;
 
@@ -27,7 +30,7 @@ public class RefusedException extends UserException {
         return remedy;
     }
 
-    /** The same remedy for another reason. */
+    /** A refusal with another reason and the same remedy. */
     public RefusedException withReason(String other) {
         return new RefusedException(other, remedy);
     }

@@ -7,28 +7,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when a call that is usually quick has stalled, as an append does on a busy disk. A quick
- * call costs no switch of threads: the watching thread looks at intervals, and sleeps while there
- * are no calls. One call at a time is watched.
+ * Detects that a call which is usually quick has stalled, as an append does on a busy disk.
+ *
+ * <p>The calling thread brackets each call with {@link #begin} and {@link #end}. A watching thread
+ * checks at intervals whether the same call is still running, and if so passes it to the callback.
+ * A quick call thus needs no hand-over to another thread. The watching thread sleeps while no calls
+ * are made.
+ *
+ * <p>Only one call is watched at a time. Different threads may make the calls, but the next call
+ * may begin only after the previous one has ended or was reported. Either {@link #end} returns true
+ * for a call or the callback receives it, never both. In rare cases a call that begins during a
+ * check is reported at once, so a report must be harmless for a call that has not stalled.
  *
  * @param <T> what identifies a call
  */
 public final class StallWatch<T> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
 
-    /** A call has stalled if two looks find it, which are this far apart. */
+    /**
+     * The interval between two checks. A call counts as stalled if it is still running at two
+     * consecutive checks.
+     */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Consumer<T> stalled;
     private final BackgroundTask task;
-    private final AtomicReference<T> running = new AtomicReference<>(); // null for none
-    private volatile boolean hasBegun; // a call, since the last look
+
+    /**
+     * The call being watched, or null. Both {@link #end} and the watching thread try to clear it,
+     * and the one that succeeds decides whether the call has stalled.
+     */
+    private final AtomicReference<T> running = new AtomicReference<>();
+
+    /** Whether a call has begun since the last check. */
+    private volatile boolean hasBegun;
+
+    /** Whether the watching thread has stopped checking, so that the next call must wake it. */
     private volatile boolean isAsleep = true;
 
     /**
      * Starts the watching thread.
      *
-     * @param stalled gets a call that has stalled, on that thread
+     * @param stalled receives each stalled call, on the watching thread
      */
     public StallWatch(String threadName, Consumer<T> stalled) {
         this.stalled = stalled;
@@ -41,7 +61,7 @@ public final class StallWatch<T> implements AutoCloseable {
         task.startAfter(BackgroundTask.UNTIL_WOKEN);
     }
 
-    /** A call begins. The one before has ended, or was reported as stalled. */
+    /** Starts to watch a call. The previous call must have ended or been reported as stalled. */
     public void begin(T call) {
         hasBegun = true;
         running.set(call);
@@ -67,7 +87,7 @@ public final class StallWatch<T> implements AutoCloseable {
             stalled.accept(call);
         }
         isAsleep = true;
-        // A call that began before that did not wake this thread.
+        // A call that began before isAsleep was set has not woken this thread, so check again.
         return hasBegun || running.get() != null ? 0 : BackgroundTask.UNTIL_WOKEN;
     }
 

@@ -6,24 +6,39 @@ import java.lang.management.ManagementFactory;
 
 /**
  * Limits the time and memory that one thread spends on a piece of work. Java cannot stop a thread,
- * and an interrupt closes its files, so long loops call {@link #check}. Memory has two limits: what
- * the thread allocates, garbage included, bounds the pauses of the collector; the growth of the
- * heap keeps the process from running out of it.
+ * and an interrupt would close the thread's files, so long loops call {@link #check} instead.
  *
- * <p>It serves programs that embed the libraries, whose loops check it. jpmxcfs sets no budget: it
- * reads the history in a process of its own.
+ * <p>Memory has two limits. The limit on what the thread allocates, garbage included, bounds the
+ * pauses of the garbage collector. The limit on the growth of the heap keeps the process from
+ * running out of memory.
+ *
+ * <p>A budget belongs to the thread that created it, and only that thread may use or close it. A
+ * thread has at most one budget; a new one replaces the previous one. Once a check has failed,
+ * every later check of that budget fails too, so work that catches the exception is still stopped.
+ *
+ * <p>This class serves programs that embed the libraries. jpmxcfs itself sets no budget, because it
+ * reads the history in a separate process.
  */
 public final class WorkBudget implements AutoCloseable {
     private static final ThreadLocal<WorkBudget> CURRENT = new ThreadLocal<>();
-    private static final long HEAP_LOOK_EVERY_BYTES = 1 << 20; // a look takes a lock
+
+    /** The heap is measured only after this much allocation, because measuring takes a lock. */
+    private static final long HEAP_LOOK_EVERY_BYTES = 1 << 20;
 
     private final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
+    /** What the thread has allocated before this budget began, or within {@link #unchecked}. */
     private long uncountedBytes = threads.getCurrentThreadAllocatedBytes();
+
     private final long deadlineNanos;
     private final long bytesMax;
     private final long usedHeapBytesMax;
-    private long heapLookBytes; // what was allocated at the last look
-    private String excess = ""; // kept, since the work may catch the exception
+
+    /** The value of {@link #allocatedBytes} when the heap was last measured. */
+    private long heapLookBytes;
+
+    /** Which limit was exceeded; empty until a check fails. */
+    private String excess = "";
 
     /** Ends work that is beyond its budget. */
     public static final class Exceeded extends RuntimeException {
@@ -64,7 +79,8 @@ public final class WorkBudget implements AutoCloseable {
 
     /**
      * Lets the calling thread work only while a part of the heap is free, whoever uses the rest.
-     * Its first check looks at the heap, so that many small pieces of work cannot fill it either.
+     * The first check already measures the heap, so that many small pieces of work cannot fill it
+     * either.
      */
     public static WorkBudget leaving(long freeHeapBytes) {
         WorkBudget budget =
@@ -138,7 +154,9 @@ public final class WorkBudget implements AutoCloseable {
         return excess;
     }
 
-    /** What the thread has allocated since the beginning. Only it may ask. */
+    /**
+     * The allocated bytes that count against this budget. Only the budget's thread may call this.
+     */
     public long allocatedBytes() {
         return threads.getCurrentThreadAllocatedBytes() - uncountedBytes;
     }

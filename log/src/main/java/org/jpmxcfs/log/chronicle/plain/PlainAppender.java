@@ -11,14 +11,20 @@ import net.openhft.chronicle.queue.RollCycle;
 import net.openhft.chronicle.wire.Wires;
 
 /**
- * Appends documents to one queue file, several of them by one write. A reader sees all documents of
- * a write or none. A failed call leaves nothing that a reader takes for a document, and may be
- * repeated. One thread at a time.
+ * Appends documents to a file in Chronicle Queue's format by system calls, without mapping the
+ * file. Documents are collected by {@link #add} and written together by {@link #flush}.
+ *
+ * <p>A reader sees either all documents of a flush or none of them. A failed flush does not advance
+ * {@link #position} and leaves nothing that a reader would take for a document, so the caller may
+ * add the documents again and retry. This class never syncs the file.
+ *
+ * <p>Only one thread at a time may use an instance.
  */
 public final class PlainAppender implements Closeable {
     /**
-     * Takes the place of the first word while a write is unfinished. The documents after it do not
-     * count, even if they are whole. Chronicle takes it for a document that is being written.
+     * Replaces the length word of the first document while a write is unfinished. Readers ignore
+     * the documents after it, even complete ones. Chronicle interprets it as a document that is
+     * still being written.
      */
     public static final int UNFINISHED = Wires.NOT_COMPLETE | 0x2BA7_C4ED;
 
@@ -26,15 +32,20 @@ public final class PlainAppender implements Closeable {
     private static final int PAGE_BYTES = 4 << 10;
 
     private final RandomAccessFile file; // an interrupt would close a channel
-    private final boolean isAllocated; // the file has zeros after the position, not its end
-    private ByteBuffer documents = ByteBuffer.allocate(0); // added, up to the buffer's position
+
+    /** Whether the space after the position is filled with zeros. If not, the file ends there. */
+    private final boolean isAllocated;
+
+    /** The documents for the next flush, from the start of the buffer up to its position. */
+    private ByteBuffer documents = ByteBuffer.allocate(0);
+
     private long position;
     private boolean hasRemnant; // a failed write may have left bytes after the position
 
     /**
      * Opens a queue file that exists. Call {@link #continueAt} before the first document.
      *
-     * @param isAllocated whether the caller fills the space for each write with zeros before
+     * @param isAllocated whether the caller fills the space with zeros before each write
      */
     public PlainAppender(Path path, boolean isAllocated) throws IOException {
         this.file = new RandomAccessFile(path.toFile(), "rw");
@@ -56,7 +67,7 @@ public final class PlainAppender implements Closeable {
 
     /**
      * Empties the index of a queue file, which may name documents that a crash or a truncation has
-     * removed. A file that begins otherwise stays as it is.
+     * removed. A file whose header has another layout is left unchanged.
      */
     public static void resetIndex(Path path, RollCycle cycle) throws IOException {
         byte[] header = QueueHeader.of(cycle);
@@ -76,7 +87,7 @@ public final class PlainAppender implements Closeable {
         return position;
     }
 
-    /** Continues after the document that another writer has ended here. */
+    /** Positions this appender after an existing document that ends at the offset {@code end}. */
     public void continueAt(long end) throws IOException {
         position = (end + 3) & ~3L;
         file.seek(position);
@@ -125,7 +136,7 @@ public final class PlainAppender implements Closeable {
         documents.clear();
     }
 
-    /** Writes the added documents, by two calls at most. A failure discards them. */
+    /** Writes the added documents with at most two writes. A failure discards them. */
     public void flush() throws IOException {
         int size = addedBytes();
         discardAdded();

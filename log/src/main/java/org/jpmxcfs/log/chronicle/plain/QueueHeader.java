@@ -11,7 +11,8 @@ import net.openhft.chronicle.wire.Wires;
 
 /**
  * The documents with which Chronicle begins a queue file: its header and an empty index. Only
- * Chronicle's own tools need them. They find documents that the index lacks by reading on.
+ * Chronicle's own tools need them. Those tools find documents that are missing from the index by
+ * scanning the file.
  */
 final class QueueHeader {
     /** Where the index begins, right after the header. */
@@ -66,8 +67,9 @@ final class QueueHeader {
     }
 
     /**
-     * Chronicle takes a file with the write position 0 for empty. Without a sequence number beside
-     * the position, it counts the documents.
+     * Writes the header's fields. The write position must not be 0, or Chronicle treats the file as
+     * empty. The sequence number beside the position stays unset, so Chronicle counts the documents
+     * itself.
      */
     private static void writeStore(WireOut out, RollCycle cycle, long writePosition) {
         out.write("writePosition").int64array(2);
