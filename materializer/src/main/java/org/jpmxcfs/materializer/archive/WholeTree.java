@@ -39,15 +39,16 @@ import org.jpmxcfs.materializer.tree.TreeLoader;
  * A file with the tree after one entry of an archive, including all contents.
  *
  * <p>It is compressed by gzip, whose checksum shows damage. It holds a {@link Transfer.Row} for the
- * root and for each node, each as an encoded entry after its length, and ends with the length 0.
+ * root and for each node, each stored as a length followed by an encoded entry. A length of 0 ends
+ * the file.
  *
  * @param record the number of the archive's record that holds the entry
- * @param index that of the entry
+ * @param index the index of that entry
  */
 public record WholeTree(Path file, long record, long index) {
     private static final Pattern NAME = Pattern.compile("(\\d{18})-(\\d{1,18})\\.tree\\.gz");
 
-    /** The tree with this place in a directory. Its file need not exist. */
+    /** Names the tree for a record and its entry in a directory. The file need not exist. */
     public static WholeTree at(Path directory, long record, long index) {
         return new WholeTree(
                 directory.resolve("%018d-%d.tree.gz".formatted(record, index)), record, index);
@@ -75,7 +76,7 @@ public record WholeTree(Path file, long record, long index) {
         return file.toFile().length();
     }
 
-    /** Stores the root of a tree, and these of its nodes. */
+    /** Stores the root of a tree and the given nodes, and replaces the file atomically. */
     public void write(Tree tree, List<Attributes> nodes) throws IOException {
         Encoder encoder = new Encoder();
         encoder.add(entryOf(tree.root(), tree));
@@ -194,6 +195,9 @@ public record WholeTree(Path file, long record, long index) {
         }
     }
 
+    /**
+     * Compresses rows in memory, so that the file is untouched until {@link #store} replaces it.
+     */
     private final class Encoder {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final DataOutputStream out = new DataOutputStream(new GZIPOutputStream(bytes));

@@ -23,31 +23,39 @@ import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /**
- * The entries of an archive, under the indexes that they had in the journal. Unlike those of other
- * sources, their indexes are not consecutive: a reader starts at the next entry that was kept.
+ * Presents the entries of an archive under the indexes that they had in the journal. Unlike in
+ * other sources, the indexes ascend but are not consecutive, so a reader starts at the next entry
+ * that was kept.
  *
- * <p>An archive is an ordinary journal, whose entries are called <i>records</i> here. The record of
- * a kept entry has the entry's index as its term. The records of a {@link Skip} precede it and have
- * the term 0: a write to the root with the header, and then the parts.
+ * <p>An archive is stored as an ordinary journal, whose entries are called <i>records</i> here. The
+ * record of a kept entry stores the entry's original index in its term. The records of a {@link
+ * Skip} precede that record and have the term 0: first a write to the root that carries the skip's
+ * header, and then the skip's parts.
  *
  * <p>Records are <i>lost</i> if they cannot be read, or if a repair has put {@linkplain #padding
- * padding} in their place. The entries after them cannot be replayed, so a reader continues at the
- * next {@link WholeTree}, and gives one transfer for all that lies in between. The base of the
- * journal serves as the last such tree. One thread.
+ * padding} in their place. The entries after them cannot be replayed. A reader therefore continues
+ * at the next {@link WholeTree}, and returns a single transfer that stands for everything in
+ * between. The base of the journal serves as the last such tree.
+ *
+ * <p>The range of indexes is determined once, by the constructor. Only one thread at a time may use
+ * an instance or one of its readers.
  */
 public final class ArchivedEntries implements EntrySource {
     private static final long SKIP_TERM = 0;
     private static final Location ROOT = Location.of("");
 
-    /** The offset of a position has the number of its record above these bits. */
+    /**
+     * The offset of a position holds two numbers: the offset within the segment in this many low
+     * bits, and the number of the record in the bits above them.
+     */
     private static final int OFFSET_BITS = 28;
 
     /**
      * What a reader does about lost records.
      *
      * @param trees oldest first
-     * @param journal that the archive leads into, without an archive of its own. A reader ends at
-     *     records that are lost after its base.
+     * @param journal the journal that continues the archive; it must not have an archive of its
+     *     own. A reader ends if it meets lost records after that journal's base.
      * @param onDamage runs when a record cannot be read
      */
     public record Fallback(List<WholeTree> trees, Optional<Timeline> journal, Runnable onDamage) {
@@ -58,7 +66,7 @@ public final class ArchivedEntries implements EntrySource {
         }
     }
 
-    /** Why the archive lacks the entries before one. */
+    /** Why the archive lacks the entries before a given entry. */
     public enum Lack {
         NOT_ARCHIVED,
         DAMAGE
@@ -66,7 +74,10 @@ public final class ArchivedEntries implements EntrySource {
 
     private final EntrySource records;
     private final Fallback fallback;
-    private final long[] segmentStarts; // numbers of records
+
+    /** The number of the first record of each segment, ascending, for a binary search by index. */
+    private final long[] segmentStarts;
+
     private final long baseIndex;
     private final long firstIndex;
     private final long lastArchivedIndex;
@@ -86,8 +97,8 @@ public final class ArchivedEntries implements EntrySource {
     /**
      * Reads the range of an archive that may be damaged.
      *
-     * @param base its last entry; empty if it is unusable, so that the archive begins with an empty
-     *     tree and a gap
+     * @param base the last entry of the state that the archive begins with; empty if that state is
+     *     unusable, in which case the archive begins with an empty tree and a gap
      */
     public ArchivedEntries(
             EntrySource records, JournalStat segments, OptionalLong base, Fallback fallback)
@@ -317,20 +328,49 @@ public final class ArchivedEntries implements EntrySource {
         return found;
     }
 
-    /** Entries that a reader has passed, and the tree after them. */
+    /**
+     * A range of missing entries that a reader has passed: why they are missing, and the tree after
+     * them.
+     */
     private record Gap(Lack lack, Tree after) {}
 
-    /** A cursor over the kept entries. A {@link Replayer} also applies their skips. */
+    /**
+     * A cursor over the kept entries, in ascending order. Besides the position, it remembers the
+     * skip or gap that precedes the entry returned last, which a {@link Replayer} must apply
+     * through {@code prepare} before it applies that entry.
+     */
     public final class Reader implements JournalReader {
         private JournalReader source;
         private long nextRecord;
-        private long fromIndex; // entries before it are not wanted, or were returned
-        private boolean isLost; // the next record
-        private boolean hasEnded; // at lost records, or after the gap to the journal's base
+
+        /**
+         * The lowest index still to return. Earlier entries were not requested, or were returned.
+         */
+        private long fromIndex;
+
+        /** Whether the record {@link #nextRecord} is lost. */
+        private boolean isLost;
+
+        /**
+         * Whether the reader has stopped at lost records, or has returned the gap to the journal's
+         * base.
+         */
+        private boolean hasEnded;
+
         private RecordPosition position; // of the first record of the entry that was read last
-        private byte[] header; // of that entry's skip; null if it has none
+
+        /** The header of the skip before the entry returned last; null if there is no skip. */
+        private byte[] header;
+
         private List<Transfer> parts = List.of();
-        private Gap gap; // that the entry ends, in place of a skip; mostly null
+
+        /** The gap that the entry returned last closes, in place of a skip; usually null. */
+        private Gap gap;
+
+        /**
+         * Whether the replayed tree is known to hold no ephemeral nodes except the locks of a thin
+         * skip. The next skip then need not search for others.
+         */
         private boolean isTreeThin;
 
         private Reader(long record, RecordPosition near, long fromIndex) throws JournalException {
@@ -364,7 +404,7 @@ public final class ArchivedEntries implements EntrySource {
             return entry;
         }
 
-        /** Null at the end, and for a lost record. */
+        /** Returns the next record, or null at the end or if that record is lost. */
         private Entry readRecord() throws JournalException {
             try {
                 Entry record = source.next();
@@ -409,7 +449,10 @@ public final class ArchivedEntries implements EntrySource {
             return gapToJournal(Lack.DAMAGE);
         }
 
-        /** Moves behind the record of a tree; null unless that still holds the tree's entry. */
+        /**
+         * Reads the record of a whole tree and continues after it. Returns null unless the record
+         * still holds the tree's entry.
+         */
         private Entry readRecordOf(WholeTree tree) throws JournalException {
             if (tree.record() > records.lastIndex()) {
                 return null;
@@ -436,7 +479,10 @@ public final class ArchivedEntries implements EntrySource {
             return Optional.empty();
         }
 
-        /** Null if the reader has reached the journal's base, or knows no journal. */
+        /**
+         * Returns an entry that leads to the journal's base. Returns null if the reader has already
+         * reached that base, or if there is no journal.
+         */
         private Entry gapToJournal(Lack lack) throws JournalException {
             long index = fallback.journalBaseIndex();
             if (index <= baseIndex || index < fromIndex || index <= lastIndexBefore(nextRecord)) {

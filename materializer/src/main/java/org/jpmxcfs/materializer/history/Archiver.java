@@ -19,18 +19,28 @@ import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.materializer.views.LogLine;
 
 /**
- * Selects the entries of a journal that an archive keeps, and makes {@linkplain ArchivedEntries its
- * records}. It omits refused and repeated requests, Raft's own entries, routine log lines, and what
- * changes only {@linkplain Skip ephemeral nodes}. One thread.
+ * Selects the entries of a journal that an archive keeps, and appends them to it as {@linkplain
+ * ArchivedEntries records}. It omits refused and repeated requests, Raft's own entries, routine log
+ * lines, and entries that change only {@linkplain Skip ephemeral nodes}.
+ *
+ * <p>Wherever entries are omitted, it writes a {@link Skip} before the next kept entry. A replay of
+ * the archive thus gives each kept entry the same inodes and versions as a replay of the journal.
+ *
+ * <p>This class is not thread-safe, and it must be the only writer of its target.
  */
 public final class Archiver {
     /** Stored in archives, where it identifies the transfer that stands for missing entries. */
     static final String GAP_REASON = "the journal no longer had these changes";
 
-    /** The same for a transfer that a reader puts in the place of lost records. */
+    /** Identifies the transfer that a reader returns in place of lost records. */
     static final String DAMAGE_REASON = "damage in the archive has cost these changes";
 
+    /**
+     * A copy can be stopped after each <em>part</em>, which ends at this many entries or at {@link
+     * #PART_BYTES} of archived contents.
+     */
     private static final int PART_ENTRIES = 4 << 10;
+
     private static final int PART_BYTES = 1 << 20;
 
     /** The journal of an archive. */

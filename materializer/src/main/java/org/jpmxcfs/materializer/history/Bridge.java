@@ -15,11 +15,14 @@ import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 
 /**
- * Substitutes for consecutive entries of a damaged journal; see {@link BridgePlanner}.
+ * The substitutes that replace a range of consecutive entries in a damaged journal. There is
+ * exactly one substitute for each index of the range. {@link BridgePlanner} explains how they are
+ * computed.
  *
  * @param ending the last entries, at least one. Those before them are padding, which changes
  *     nothing and has the same term and time.
- * @param isLoss false if it only removes the digest of a later transfer, which costs no history
+ * @param isLoss whether history is lost; false if the bridge only removes the digest of a later
+ *     transfer
  */
 public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolean isLoss) {
     /** Stored in journals, where it identifies the transfer of a bridge. */
@@ -140,7 +143,11 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
         return isPadding(entry) || (entry.origin() == 0 && entry.mutation() instanceof Transfer);
     }
 
-    /** A bridge has the time of its end. A later entry follows a truncation instead. */
+    /**
+     * Whether an ordinary entry cuts a bridge short. A bridge carries the time of its end, so an
+     * entry that is not newer comes from the replaced range. A newer entry was instead appended
+     * after a truncation.
+     */
     private static boolean interrupts(Entry entry, Entry before) {
         return !maySubstitute(entry) && entry.timeMillis() <= before.timeMillis();
     }
@@ -157,11 +164,19 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
      * Looks for half a bridge in consecutive entries. A bridge may span several segments, and is
      * <em>torn</em> if only some of them are put back from a backup. A replay would then omit the
      * changes that the other half stands for.
+     *
+     * <p>One thread passes it the entries in order, without leaving any out.
      */
     static final class TearSearch {
         private Entry previous; // null before the first
-        private boolean lacksBeginning; // the parts of a transfer up to the previous entry
-        private boolean isInTransfer; // of a bridge, before the present entry
+
+        /**
+         * Whether the entries up to the previous one are rows of a transfer that has no beginning.
+         */
+        private boolean lacksBeginning;
+
+        /** Whether the transfer of a bridge was open before the present entry. */
+        private boolean isInTransfer;
 
         boolean findsTearWith(Entry entry) {
             Entry before = previous;
@@ -177,8 +192,8 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
             if (entry.requestId() == CONTINUED) {
                 return !maySubstitute(before);
             }
-            // Of the end of an earlier release's bridge, only rows without a beginning are certain.
-            // Any other end is also a whole bridge.
+            // Earlier releases did not mark continued substitutes. There, only rows without a
+            // beginning prove a tear, because any other end could be a complete bridge.
             if (entry.mutation() instanceof Transfer.Committed commit) {
                 boolean isTorn = lacksBeginning && RemovedContent.isAll(commit.digest());
                 lacksBeginning = false;

@@ -37,17 +37,21 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A <em>bridge</em> replaces a range by as many entries: padding, then a transfer from the tree
  * before the range to the tree after it. That tree is inferred from the <em>anchor</em>, the next
- * checkpoint or else the database. A content of which there is no evidence becomes a
+ * checkpoint or else the database. A content that cannot be recovered becomes a
  * <em>placeholder</em>, as after a redaction.
  *
- * <p>For example, entries 100 to 199 are unreadable, and have saved {@code a} and {@code b}. Entry
+ * <p>For example, the unreadable entries 100 to 199 saved the files {@code a} and {@code b}. Entry
  * 250 replaces {@code b} again. The bridge is 94 entries of padding and a transfer of six: begin,
  * the root, {@code a} with the database's content, {@code b} with a placeholder, the dropped
- * inodes, commit. If only 100 to 102 were unreadable, the bridge would take some readable entries,
- * too.
+ * inodes, commit. If only 100 to 102 were unreadable, the transfer would not fit, and the bridge
+ * would also replace some readable entries.
  *
  * <p>The digest of a later transfer covers all contents. If a placeholder is among them, a bridge
  * of one entry removes that digest.
+ *
+ * <p>An instance exists only during one call of {@link #plan}, on the caller's thread. Bridges are
+ * returned only after a replay with them has produced exactly the rows and contents of the
+ * database.
  */
 public final class BridgePlanner {
     private static final Logger LOG = LoggerFactory.getLogger(BridgePlanner.class);
@@ -59,7 +63,10 @@ public final class BridgePlanner {
     private static final Transfer COMMIT =
             new Transfer.Committed(RemovedContent.ofSize(Limits.CHECKSUM_BYTES));
 
-    /** Bytes of a file that no entry changes after the bridge which begins at an index. */
+    /**
+     * The offsets in a file that no entry overwrites after the bridge that begins at {@code
+     * bridgeIndex}. The bridge must take these bytes from the database instead of a placeholder.
+     */
     private record LastingBytes(long bridgeIndex, BitSet offsets) {}
 
     private final EntrySource entries;
@@ -70,6 +77,8 @@ public final class BridgePlanner {
     private final ProgressListener progress;
 
     private final Map<Long, LastingBytes> lastingBytes = new HashMap<>(); // by inode
+
+    /** The entries and files that were read so far, for the progress report. */
     private long readCount;
 
     private BridgePlanner(
@@ -138,7 +147,10 @@ public final class BridgePlanner {
         }
     }
 
-    /** The first round may show that bytes of a placeholder last; the second one fills them in. */
+    /**
+     * Plans in up to two rounds. The first round may show that bytes of a placeholder survive into
+     * the final tree, and the second round takes those bytes from the database.
+     */
     private Optional<List<Bridge>> planFrom(Path baseFile, Path indexDirectory) throws IOException {
         lastingBytes.clear();
         for (int round = 0; round < 2; round++) {
@@ -272,7 +284,12 @@ public final class BridgePlanner {
 
     // --- where a bridge ends ---
 
-    /** Searches up to one anchor after the other, and beyond further ranges if it must. */
+    /**
+     * Finds the tree at which the bridge over a range can end. It searches up to each anchor in
+     * turn, and past further unreadable ranges if necessary.
+     *
+     * @param allowance how many readable entries the bridge may replace
+     */
     private Optional<Tree> treeAfter(
             EntryRange range, Tree before, long allowance, HistoryIndex history)
             throws IOException {
@@ -303,7 +320,7 @@ public final class BridgePlanner {
         return Optional.empty();
     }
 
-    /** The first known tree as of an entry or a later one. Only its rows may be used. */
+    /** The first known tree at or after an index. Only its rows are valid, not its contents. */
     private Tree anchorFrom(long index, HistoryIndex history) {
         StateFile state = history.stateFrom(index);
         if (state == null || state.index() >= database.appliedIndex()) {
@@ -394,7 +411,10 @@ public final class BridgePlanner {
                 data);
     }
 
-    /** Dates the parts by the end of the gap, so that a time within it finds the tree before it. */
+    /**
+     * Builds a bridge that ends with these parts. They get the time of the end of the gap, so that
+     * a search for a time within the gap finds the tree before it.
+     */
     private Bridge bridge(long first, long last, List<Transfer> parts) throws JournalException {
         Optional<Entry> previous = readable(first - 1);
         long laterIndex = last;

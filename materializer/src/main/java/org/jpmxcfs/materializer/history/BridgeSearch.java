@@ -24,7 +24,7 @@ import org.jpmxcfs.materializer.tree.TreeLoader;
  *
  * @param before the tree before the bridge
  * @param lastReadable the entry of the anchor, or the one before the next unreadable range
- * @param partCount the entries that a transfer to a tree takes
+ * @param partCount computes how many entries a transfer to a given tree needs
  * @param onEntry called for each entry that is read
  */
 record BridgeSearch(
@@ -35,7 +35,10 @@ record BridgeSearch(
         long lastReadable,
         ToLongFunction<Tree> partCount,
         Runnable onEntry) {
-    /** Enough to pass a save that the range has interrupted. */
+    /**
+     * After this many failed candidates the search doubles its stride. That many single steps are
+     * enough to get past a save that the unreadable range has cut in two.
+     */
     private static final int SINGLE_STEPS = 6;
 
     /**
@@ -159,7 +162,8 @@ record BridgeSearch(
     }
 
     /**
-     * A tree whose files hold zeros. Like the one after a bridge, it knows no request of the gap.
+     * Builds a tree whose files hold zeros. Like the tree after a bridge, it does not know the
+     * requests that were made during the gap.
      */
     private Tree load(long index, long version, List<Attributes> rows) {
         Attributes root = version == anchor.version() ? anchor.root() : before.root();

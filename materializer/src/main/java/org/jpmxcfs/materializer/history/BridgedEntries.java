@@ -10,7 +10,14 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 
-/** A damaged journal as it will be with its bridges. Open readers see bridges that are added. */
+/**
+ * Presents a damaged journal as it will be after its repair, without changing any file. An index
+ * within a bridge yields the bridge's substitute, and every other index is read from the journal.
+ *
+ * <p>{@link BridgePlanner} adds bridges while it replays, so a reader that is already open sees
+ * them too. The bridges must not overlap. This class and its readers are used only by the planning
+ * thread.
+ */
 final class BridgedEntries implements EntrySource {
     private final EntrySource damaged;
     private final long firstUnreadable;

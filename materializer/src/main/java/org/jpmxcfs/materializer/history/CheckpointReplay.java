@@ -30,13 +30,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Fills an empty database from a stored state and the entries after it.
  *
- * <p>A stored state has no contents. Those that the entries do not replace are fetched last, from
- * another database or from the entries that wrote them. Use an instance once, on one thread.
+ * <p>A stored state has the attributes of its files, but not their contents. To avoid fetching
+ * contents that the entries replace anyway, the replay runs first. The remaining contents are
+ * fetched afterwards, from another database or from the entries that wrote them.
+ *
+ * <p>Every node of the stored state is in {@link #missing} until its row is in the database or an
+ * entry has deleted it, so the database is complete only when {@link #to} has returned. Use an
+ * instance once, on one thread.
  */
 final class CheckpointReplay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointReplay.class);
 
-    /** Fetched contents that trigger a transaction. */
+    /** Fetched contents are stored in one transaction when they reach this size. */
     private static final long FETCHED_BYTES_MAX = 4 << 20;
 
     private final SqliteStore store;
@@ -44,8 +49,13 @@ final class CheckpointReplay implements AutoCloseable {
     private final ContentSource journal;
     private final Replayer replayer;
     private final Tree tree;
+
+    /** Other databases whose checksum matched the replay, so that their contents can be trusted. */
     private final List<DatabaseReader> databases = new ArrayList<>();
-    private final Set<Long> missing = new HashSet<>(); // inodes of the state without a row yet
+
+    /** The inodes of the stored state that have no row in the database yet. */
+    private final Set<Long> missing = new HashSet<>();
+
     private final Map<Long, Changes.Row> fetched = new TreeMap<>(); // not stored yet, by inode
     private long fetchedBytes;
 
@@ -170,7 +180,10 @@ final class CheckpointReplay implements AutoCloseable {
         fetchedBytes = 0;
     }
 
-    /** New attributes of a missing row change nothing here; it is stored with them later. */
+    /**
+     * Stores the changes of the replay. If only the attributes of a missing row have changed, the
+     * row stays missing, and is stored later with its newest attributes.
+     */
     private void store(Changes changes) throws StoreException {
         storeFetched();
         store.flush(changes);

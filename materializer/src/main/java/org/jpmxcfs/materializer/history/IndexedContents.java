@@ -20,9 +20,17 @@ import org.jpmxcfs.materializer.tree.ContentSource;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /**
- * Assembles past contents of files from the entries that wrote them, which an index locates. That
- * works by path, since only an empty directory can be renamed, and a transfer names each path that
- * it changes. What was in the base is read from a tree in memory. One thread.
+ * Reconstructs past contents of files from the entries that wrote them, which it locates through
+ * the history index.
+ *
+ * <p>It follows a file backwards by its path, until it reaches a point where the whole content is
+ * known, and then applies the later writes. Paths suffice because only an empty directory can be
+ * renamed, and because a transfer names each path that it changes. Contents that date from the base
+ * are read from a tree in memory.
+ *
+ * <p>An instance caches what it has read, and may serve only one stored state through {@link #of}.
+ * The source that this method returns is synchronized, so it may be called from any thread.
+ * Otherwise the class is not thread-safe.
  */
 final class IndexedContents {
     private static final byte[] EMPTY = {};
@@ -31,16 +39,30 @@ final class IndexedContents {
     /** The most parts of a transfer beside its rows: begin, common version, root, commit. */
     private static final int OTHER_PARTS = 4;
 
-    /** From this many files of a state on, the changes of all are located at once. */
+    /**
+     * When this many files of a state have been read, the last changes of all its files are located
+     * in one pass.
+     */
     private static final int MANY_FILES = 8;
 
     private final Timeline timeline;
     private final EntryLookup entries;
-    private final Map<Long, Tree> trees = new HashMap<>(); // by their last entries
-    // What each transfer brought, by its last entry and the inode.
+
+    /** The replayed trees from which contents were taken, by the index of their last entry. */
+    private final Map<Long, Tree> trees = new HashMap<>();
+
+    /**
+     * The contents that transfers have brought, by the index of the commit and then by inode. The
+     * cache is cleared when it would outgrow the largest possible tree.
+     */
     private final Map<Long, Map<Long, byte[]>> transferred = new HashMap<>();
+
     private long transferredBytes;
-    private int fileCount; // of the state that were read
+
+    /** How many files of the stored state have been read. */
+    private int fileCount;
+
+    /** By path, an index after which no entry up to the stored state names that path. */
     private Map<String, Long> lastNamed = Map.of();
 
     IndexedContents(Timeline timeline) {
@@ -197,7 +219,12 @@ final class IndexedContents {
         return rows;
     }
 
-    /** Begins with what had a name in the base, or after a transfer. */
+    /**
+     * Takes a file's content from the replayed tree at an index, and applies the later writes.
+     *
+     * @param name the file's path in that tree
+     * @param path the file's path in the result
+     */
     private Optional<PathVersion> fromTree(
             long index, String name, String path, Deque<LocatedChange> writes) throws IOException {
         Tree tree = trees.get(index);

@@ -12,8 +12,8 @@ import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.materializer.views.Bookkeeping;
 
 /**
- * The author of earlier entries, who was not known when they were written. Its entry is a line of
- * the cluster log, which members of all versions store and pass on.
+ * Names the author of earlier entries, who was not known when they were written. It is stored as an
+ * entry in the form of a cluster log line, which members of all versions store and pass on.
  *
  * @param origin id of the node that has made the changes
  * @param client the address that the request came from, or {@link #via} a node; empty if unknown
@@ -89,12 +89,15 @@ public record LateAuthor(
                 && (own.equals(wanted) || (wanted.matches(".+[.:]") && own.startsWith(wanted)));
     }
 
-    /** The text of a line of the cluster log, for somebody who may not know addresses. */
+    /** The text of a log line without the client, for a reader who must not see addresses. */
     public static String withoutClient(String text) {
         return CLIENT.matcher(text).replaceFirst("");
     }
 
-    /** Edits the text of a line; of a late author's line, only the request in it. */
+    /**
+     * Applies an edit to the text of a log line. In the line of a late author, only the request is
+     * edited, so that the client and the range of entries stay readable.
+     */
     public static String editText(String tag, String text, UnaryOperator<String> edit) {
         Matcher range = Bookkeeping.AUTHOR_TEXT.matcher(text);
         if (Stream.of(Source.values()).noneMatch(source -> source.tag.equals(tag))
@@ -121,7 +124,7 @@ public record LateAuthor(
                 PRIORITY_INFO, by.pid(), node, by.apiUser(), source.tag, from + text.strip());
     }
 
-    /** What an entry says of earlier ones; empty for most. */
+    /** The late author that an entry records; empty if it is any other kind of entry. */
     public static Optional<LateAuthor> of(Entry entry) {
         if (!(entry.mutation() instanceof LogMessage line)
                 || !entry.by().isKnown()
@@ -144,12 +147,14 @@ public record LateAuthor(
                                         client.find() ? client.group(1) : ""));
     }
 
-    /** This author for all entries up to the last of a later one. */
+    /** A copy whose range extends to the last entry of {@code later}. */
     public LateAuthor through(LateAuthor later) {
         return new LateAuthor(firstIndex, later.lastIndex, origin, by, source, client);
     }
 
-    /** Whether this names the author of an entry, which has this one so far. */
+    /**
+     * Whether this names the author of the entry that has this index, origin and recorded author.
+     */
     public boolean covers(long index, int node, Author author) {
         return index >= firstIndex
                 && index <= lastIndex
@@ -157,14 +162,14 @@ public record LateAuthor(
                 && (source == Source.REPORT || (author.pid() == by.pid() && author.awaitsUser()));
     }
 
-    /** Whether this has the address for an entry whose user is known already. */
+    /** Whether this supplies the client's address for an entry whose user is already known. */
     public boolean locates(long index, int node, Author author) {
         return !client.isEmpty()
                 && author.apiUser().equals(by.apiUser())
                 && covers(index, node, author.withoutApiUser());
     }
 
-    /** A change with its user, if this names it; otherwise the same change. */
+    /** Returns the change with this author if this covers it, and otherwise unchanged. */
     public PathChange applyTo(PathChange change) {
         return covers(change.index(), change.origin(), change.by()) ? change.madeBy(by) : change;
     }

@@ -5,9 +5,12 @@ import java.util.Optional;
 import org.jpmxcfs.log.util.UserException;
 
 /**
- * Reads single files of past states without replaying those, however long the history is. It keeps
- * contents, which a redaction may remove from the history, so each question needs a new one. One
- * thread.
+ * Reads single files as they were in past states. It finds the writes of a file through the history
+ * index, instead of replaying the journal up to that state.
+ *
+ * <p>An instance caches contents, which a redaction may later remove from the history. Create a new
+ * instance for each request, so that removed contents are not served. Like its {@link Timeline}, it
+ * is for one thread.
  */
 public final class PastFiles {
     private final Timeline timeline;
@@ -39,7 +42,10 @@ public final class PastFiles {
         return contents.read(timeline.historyUpTo(index, progress).searched(), path, index);
     }
 
-    /** As {@link #at}; else the file that had this path before, or has it later. */
+    /**
+     * As {@link #at}, but follows renames: if nothing was at the path then, it returns the file
+     * that had this path earlier or gets it later.
+     */
     public Optional<PathVersion> underAnyName(String path, long index) throws IOException {
         Optional<PathVersion> here = at(path, index);
         return here.isPresent() ? here : at(timeline.history(progress).nameAt(path, index), index);

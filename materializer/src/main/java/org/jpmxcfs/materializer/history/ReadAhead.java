@@ -16,8 +16,13 @@ import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.WorkBudget;
 
 /**
- * Reads entries on a second thread, a batch ahead of the caller. Inflating and decoding them takes
- * as long as applying them. It provides no positions.
+ * Reads entries on a second thread, one batch ahead of the caller. Inflating and decoding entries
+ * takes about as long as applying them, so a replay gains by doing both at once. This reader
+ * provides no positions.
+ *
+ * <p>One thread calls {@link #next} and {@link #close}. Only the second thread reads from the
+ * underlying reader, and at most one batch is being read at a time. Closing waits for that batch
+ * before it closes the underlying reader.
  */
 final class ReadAhead implements JournalReader {
     private static final int BATCH_ENTRIES_MAX = 1 << 10;
@@ -26,7 +31,10 @@ final class ReadAhead implements JournalReader {
     private final JournalReader reader;
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(DaemonThreads.factory("read-ahead"));
-    private long unreadCount; // owned by that thread
+
+    /** How many more entries may be read. After the constructor, only the second thread uses it. */
+    private long unreadCount;
+
     private Iterator<Entry> batch = Collections.emptyIterator();
     private CompletableFuture<List<Entry>> nextBatch;
 

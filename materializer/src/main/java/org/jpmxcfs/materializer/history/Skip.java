@@ -17,11 +17,13 @@ import org.jpmxcfs.materializer.tree.Tree;
  *
  * <p>Omitted entries change only the root and the <i>ephemeral</i> nodes: locks and HA's status
  * files. A skip names all ephemeral nodes that remain after it, so it does not depend on earlier
- * skips. The usual one keeps only the identity of each lock, by which the history recognizes the
- * saves of Proxmox. An {@linkplain #exact exact} one restores all ephemeral nodes.
+ * skips. The usual, {@linkplain #thin thin} skip keeps only the identity of each lock, by which the
+ * history recognizes the saves of Proxmox. An {@linkplain #exact exact} skip restores all ephemeral
+ * nodes.
  *
  * @param afterIndex the preceding entry of the archive
- * @param root of the tree before the next entry; it determines inodes and the IDs of changes
+ * @param root the root of the tree before the next entry; its version determines inodes and the IDs
+ *     of changes
  * @param parts the rows of ephemeral nodes, parents first. From a {@link Transfer.Begun} on, they
  *     are a transfer that the next entry commits.
  */
@@ -29,7 +31,10 @@ record Skip(long afterIndex, Attributes root, List<Lock> locks, List<Transfer> p
     private static final int FORMAT = 1;
     private static final String LOCKS = "priv/lock";
 
-    /** More locks are stored as rows, so that {@link #header} fits in one record. */
+    /**
+     * With more locks than this, an exact skip is used, so that the {@link #header} fits in one
+     * record.
+     */
     private static final int LOCKS_MAX = 256;
 
     private static final byte[] NO_CONTENT = {};

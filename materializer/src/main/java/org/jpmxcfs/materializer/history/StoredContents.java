@@ -16,24 +16,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads all contents of a tree that was replayed from a stored state. The journal decompresses a
- * block for each file, so the node's database is asked first.
+ * Supplies the contents for a tree that is replayed from a stored state and then loaded into memory
+ * completely. Reading a content from the journal inflates a whole block, so {@link #loadAll} tries
+ * the node's database first.
  *
- * <p>The tree asks only for files that no entry since the state has changed. So any database whose
- * position lies between the state and the tree has the right contents.
+ * <p>The tree asks only for files that no entry has changed since the stored state. Any database of
+ * the same journal whose position lies between that state and the tree therefore has the right
+ * contents. The database is not used during the replay, when the tree may still be older than it.
+ *
+ * <p>This class is not thread-safe. The thread that replays the tree also loads it and closes this
+ * source.
  */
 final class StoredContents implements ContentSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoredContents.class);
 
     private final ContentSource journal;
     private Optional<DatabaseReader> database = Optional.empty();
-    private Optional<Tree> loading = Optional.empty(); // empty during the replay
+
+    /** The tree that {@link #loadAll} loads; empty during the replay. */
+    private Optional<Tree> loading = Optional.empty();
 
     StoredContents(ContentSource journal) {
         this.journal = journal;
     }
 
-    /** Uses a database if it is of this journal, and has a position within these entries. */
+    /**
+     * Uses a database if it belongs to this journal and its position is from {@code first} to
+     * {@code last}.
+     */
     void use(Path file, UUID journalId, long first, long last) {
         try {
             database = Optional.of(DatabaseReader.open(file));

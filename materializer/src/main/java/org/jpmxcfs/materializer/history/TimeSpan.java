@@ -9,12 +9,18 @@ import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 
 /**
- * The times of consecutive entries: their range, whether they are in order, and marks from which to
- * read on to a time. In order means that no entry is older than an earlier one by more than clocks
- * that agree may differ. One thread.
+ * Summarizes the timestamps of consecutive entries, so that the entry at a given time can be found
+ * without reading them all. It records the oldest and the newest time, whether the times are in
+ * order, and marks at regular intervals from which a search can start to read.
+ *
+ * <p>Times are <em>in order</em> if no entry is older than an earlier entry by more than the
+ * tolerated skew between the nodes' clocks. A mark holds the newest time up to its entry, so the
+ * times of the marks never decrease, even if those of the entries do.
+ *
+ * <p>This class is not thread-safe.
  */
 final class TimeSpan {
-    /** Reading so many entries takes about a millisecond. */
+    /** The distance between marks. Reading this many entries takes about a millisecond. */
     static final int MARK_EVERY_ENTRIES = 512;
 
     private final List<Mark> marks = new ArrayList<>();
@@ -56,12 +62,12 @@ final class TimeSpan {
         return newestMillis < beforeMillis;
     }
 
-    /** The largest long if there is no entry. */
+    /** The oldest time; {@code Long.MAX_VALUE} if there is no entry. */
     long oldestMillis() {
         return oldestMillis;
     }
 
-    /** The smallest long if there is no entry. */
+    /** The newest time; {@code Long.MIN_VALUE} if there is no entry. */
     long newestMillis() {
         return newestMillis;
     }
@@ -73,7 +79,7 @@ final class TimeSpan {
                 .reduce((earlier, later) -> later);
     }
 
-    /** Writes all but the range of the times. */
+    /** Writes everything except the oldest and the newest time, which the caller stores. */
     void write(ByteArrayOutputStream out) {
         out.write(isInOrder ? 1 : 0);
         PackedNumbers.put(out, marks.size());

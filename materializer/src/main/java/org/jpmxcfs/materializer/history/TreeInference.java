@@ -42,8 +42,13 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * The anchor's rows up to that version are exact. {@code b} is old, and so is {@code a} if the tree
  * before the gap has it. The attributes of both are guessed.
  *
- * <p>The journal does not say which entries were refused, and few are. So the result is only a
- * candidate, which a replay must confirm.
+ * <p>The journal does not record which entries were refused. Few are, so an entry counts as a step
+ * unless there is evidence against it. The result is therefore only a candidate, which a replay
+ * must confirm.
+ *
+ * <p>An instance serves one possible end of the gap, on one thread. The caller first {@linkplain
+ * #add adds} all entries after that end in order, and then asks for {@link #versions} and {@link
+ * #rowsAt}. Neither of the known trees is changed.
  */
 final class TreeInference {
     /** The version of a row whose attributes are guessed. */
@@ -57,17 +62,33 @@ final class TreeInference {
     /** What the entries do to one node. */
     private static final class Usage {
         private String path; // after the entries; null if it is removed, or known by inode only
-        private long creatingStep; // 0 if it is old
-        private long lastStep; // counted from 1; 0 if there is none
-        private int writer; // after that step, as the mtime
+
+        /** The step that created the node; 0 if the node is old. */
+        private long creatingStep;
+
+        /** The last step that changed the node, counted from 1; 0 if there is none. */
+        private long lastStep;
+
+        /** The writer after the last step. {@link #mtime} is from the same step. */
+        private int writer;
+
         private long mtime;
-        private OptionalInt holder = OptionalInt.empty(); // the first node that set its mtime
-        private OptionalLong successor = OptionalLong.empty(); // inode from a transfer, at its path
+
+        /** The first cluster node that set the mtime, which for a lock is its holder. */
+        private OptionalInt holder = OptionalInt.empty();
+
+        /** The inode that a transfer has put at this node's path. */
+        private OptionalLong successor = OptionalLong.empty();
+
+        /** The least size to assume for the file at the end of the gap. */
         private int sizeMin = PLACEHOLDER_BYTES_MIN;
-        private int writtenEnd; // before it was truncated
+
+        /** The highest offset that writes have reached before the first truncation. */
+        private int writtenEnd;
+
         private boolean isTruncated;
 
-        /** Notes that the file has all bytes before an offset, and gets some more there. */
+        /** Notes a write at an offset, and assumes that the file already reached that offset. */
         void extend(int offset, int length) {
             if (!isTruncated) {
                 sizeMin = offset > writtenEnd ? Math.max(sizeMin, offset) : sizeMin;
@@ -79,24 +100,54 @@ final class TreeInference {
     private record Request(int origin, long id) {}
 
     private final Tree before;
+
+    /** The index of the last entry of the gap. */
     private final long gapEnd;
+
     private final Tree anchor;
     private final HistoryIndex history;
 
-    private final Map<String, Optional<Usage>> byPath = new HashMap<>(); // empty: known as absent
+    /**
+     * The node that is now at each path seen so far; an empty value if the path is known to be
+     * free.
+     */
+    private final Map<String, Optional<Usage>> byPath = new HashMap<>();
+
+    /** The nodes that entries have addressed by inode instead of by path. */
     private final NavigableMap<Long, Usage> byInode = new TreeMap<>();
-    private final Map<String, Usage> oldByPath = new TreeMap<>(); // directories before children
+
+    /**
+     * The old nodes by their paths at the end of the gap, with directories before their children.
+     */
+    private final Map<String, Usage> oldByPath = new TreeMap<>();
+
+    /** The paths that entries have used as a parent, which must therefore be directories. */
     private final Set<String> directories = new HashSet<>();
+
+    /** The IDs of the guests whose configuration file has been seen at some path. */
     private final Set<Long> seenGuests = new HashSet<>();
+
+    /** The newest requests, to recognize a repeated request, which is not a step. */
     private final Set<Request> recentRequests = new LinkedHashSet<>();
+
     private final List<Transfer> openTransfer = new ArrayList<>();
     private final Set<Long> transferredInodes = new HashSet<>();
     private final Set<Long> droppedInodes = new LinkedHashSet<>();
 
-    private final BitSet steps = new BitSet(); // by their distance from the end of the gap
+    /** Marks the entries that count as steps, by their distance from the end of the gap. */
+    private final BitSet steps = new BitSet();
+
     private long stepCount;
-    private long countableSteps = Long.MAX_VALUE; // those before a transfer or another gap
+
+    /**
+     * The number of steps before the first transfer or further gap, which changes the version by an
+     * unknown amount; {@code Long.MAX_VALUE} while there has been neither.
+     */
+    private long countableSteps = Long.MAX_VALUE;
+
     private Entry previousStep;
+
+    /** The version at the end of the gap, as derived from the inode of a newly created file. */
     private OptionalLong versionByInode = OptionalLong.empty();
 
     TreeInference(Tree before, long gapEnd, Tree anchor, HistoryIndex history) {
@@ -193,10 +244,13 @@ final class TreeInference {
     }
 
     /**
-     * Whether a target that no entry has named yet may have existed. A rename does not say that. A
-     * placeholder makes the history call the past unknown, while an omitted file would turn an edit
-     * into a creation. So only proof counts against it: the guest is elsewhere, the directory is
-     * new, or the index has recorded a creation.
+     * Whether the target of a rename may have existed, if no entry has named it yet. The rename
+     * itself does not say so.
+     *
+     * <p>Assuming that it existed is the safer error: the history then shows the earlier content as
+     * unknown, whereas omitting the file would turn an edit into a creation. So the answer is false
+     * only with proof: the guest is elsewhere, the directory is new, or the index has recorded a
+     * creation.
      */
     private boolean mayReplace(Entry rename, String target) {
         GuestPath guest = GuestPath.parse(target);
@@ -326,9 +380,10 @@ final class TreeInference {
     // --- the tree at the end of the gap ---
 
     /**
-     * The versions that the tree may have had. Each is a later version less the steps up to it: the
-     * inode by which a write or a transfer names a new file, the first row that lasts until the
-     * anchor, the anchor's root.
+     * The versions that the tree may have had at the end of the gap. Each is a known later version
+     * minus the steps that led to it. There are three such versions: the inode by which a write or
+     * a transfer names a new file, the version of the first changed row that stays unchanged until
+     * the anchor, and the version of the anchor itself.
      */
     Set<Long> versions() {
         Set<Long> versions = new LinkedHashSet<>();
@@ -370,6 +425,7 @@ final class TreeInference {
                 && steps.get((int) (entry.index() - gapEnd));
     }
 
+    /** Builds the rows for one assumed version. No two of its rows share an inode or a path. */
     private final class Candidate {
         private final long version;
         private final Map<Long, Attributes> rows = new HashMap<>();
@@ -378,7 +434,8 @@ final class TreeInference {
         /** Old nodes that entries address by inode, and that neither tree has. */
         private final Map<Long, Usage> nameless;
 
-        private long spareInode; // the last one that was considered
+        /** The last inode that {@link #takeSpareInode} has considered. */
+        private long spareInode;
 
         Candidate(long version) {
             this.version = version;
@@ -504,7 +561,10 @@ final class TreeInference {
             return guess(row.inode(), row.parent(), row.name(), row.type(), new Usage());
         }
 
-        /** A row that the entries can change: a lock has its holder, a file all bytes that last. */
+        /**
+         * Guesses a row to which the later entries can be applied. A lock gets the holder that
+         * renews it, and a file is long enough for all bytes that the entries do not overwrite.
+         */
         private Attributes guess(long inode, long parent, String name, NodeType type, Usage named) {
             Usage opened = byInode.getOrDefault(inode, named);
             Attributes earlier = before.get(inode);

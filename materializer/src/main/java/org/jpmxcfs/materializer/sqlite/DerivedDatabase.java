@@ -20,8 +20,14 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
 /**
- * A connection to a database that is derived from the journal, and so may be deleted at any time.
- * Its owner supplies tables and statements. One thread.
+ * A connection to an SQLite database that is derived from the journal. The owner of the connection
+ * supplies the tables and statements.
+ *
+ * <p>Everything in such a database can be computed again, so the file may be deleted or replaced at
+ * any time, even while it is open. The owner finds that out through {@link #isInPlace}, and learns
+ * of damage through {@link #isDamaged}, which stays true once a statement has met damage.
+ *
+ * <p>This class is not thread-safe: all calls share one connection and its prepared statements.
  */
 public final class DerivedDatabase implements AutoCloseable {
     /** Pages of the write-ahead log after which it is copied into the database. */
@@ -30,7 +36,10 @@ public final class DerivedDatabase implements AutoCloseable {
     private static final int WRITER_CACHE_KIB = 64 << 10;
 
     private final Path file;
+
+    /** Identifies the file that had this path when the connection was opened. */
     private final FileIdentity identity;
+
     private final Connection connection;
     private final Map<String, PreparedStatement> statements = new HashMap<>();
     private boolean isDamaged;
@@ -113,7 +122,10 @@ public final class DerivedDatabase implements AutoCloseable {
                 });
     }
 
-    /** Opens a database that a writer has open. All statements see it as the first one does. */
+    /**
+     * Opens a database that a writer has open. All statements run in one transaction, so they see
+     * the snapshot that the first one saw.
+     */
     public static DerivedDatabase toRead(Path file) throws StoreException {
         return open(
                 file, () -> SqliteConnections.reader(file), "PRAGMA temp_store=MEMORY", "BEGIN");
@@ -138,7 +150,9 @@ public final class DerivedDatabase implements AutoCloseable {
         }
     }
 
-    /** Deletes a database. Those who have it open read on, and see that it is not in place. */
+    /**
+     * Deletes a database. Open connections can still read it, but {@link #isInPlace} becomes false.
+     */
     public static void delete(Path file) throws StoreException {
         DatabaseFiles.delete(file);
     }
@@ -171,7 +185,7 @@ public final class DerivedDatabase implements AutoCloseable {
         }
     }
 
-    /** Begins a transaction that writes. Closing the database takes it back. */
+    /** Begins a transaction that writes. Closing the database rolls it back. */
     public void begin() throws StoreException {
         call(
                 () -> {

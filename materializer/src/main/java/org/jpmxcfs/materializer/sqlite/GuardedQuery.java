@@ -19,16 +19,22 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteLimits;
 
 /**
- * Runs one SELECT of a user on a database that was opened for reading. It cannot write or attach
- * anything, and has limits of time and memory.
+ * Runs one SELECT statement from a user on a database that was opened for reading. The statement
+ * cannot write or attach anything, and its time and memory are limited.
  *
- * <p>The driver builds SQLite without statistics of memory, and then {@code PRAGMA hard_heap_limit}
- * has no effect. So the growth of the whole process counts, which makes this unfit for a daemon.
+ * <p>The query runs on the calling thread, which must be the one that uses the {@link
+ * DerivedDatabase}. A {@link QueryWatchdog} measures it from a second thread.
+ *
+ * <p>The driver builds SQLite without memory statistics, so {@code PRAGMA hard_heap_limit} has no
+ * effect. The limit therefore applies to the growth of the whole process, which makes this class
+ * unsuitable for a daemon.
  */
 public final class GuardedQuery {
     private static final int ROW_MIB_MAX = 2;
 
-    /** So few steps of SQLite cannot allocate much. */
+    /**
+     * SQLite checks the limits after this many instructions, which are too few to allocate much.
+     */
     private static final int STEPS_BETWEEN_LOOKS = 100;
 
     /** Receives a result. */
@@ -36,13 +42,15 @@ public final class GuardedQuery {
         void begin(List<String> columns);
 
         /**
-         * A value is a {@code Long}, a {@code Double} or a {@code String}. False ends the query.
+         * Receives a row, and returns false to end the query. Each value is a {@code Long}, a
+         * {@code Double} or a {@code String}, or is empty for NULL.
          */
         boolean add(List<Optional<Object>> values);
 
         /**
-         * The query has passed a limit inside one row or function, where SQLite cannot stop it.
-         * Only the end of the process does. Another thread calls this.
+         * Reports that the query has exceeded a limit inside one row or function, where SQLite
+         * cannot interrupt it. Only ending the process stops it then. The watchdog's thread calls
+         * this method.
          */
         default void unstoppable(UserException violation) {}
     }
@@ -55,7 +63,10 @@ public final class GuardedQuery {
         this.connection = database.connection();
     }
 
-    /** Adds a function of texts to SQL. It is NULL if an argument is, or if its result is empty. */
+    /**
+     * Defines an SQL function with text arguments. The function yields NULL if an argument is NULL,
+     * or if {@code body} returns no value.
+     */
     public void define(String name, int arity, Function<List<String>, Optional<String>> body)
             throws IOException {
         org.sqlite.Function function =

@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The files of a database that pmxcfs may be writing. They are read as bytes, because a connection
- * takes locks, and pmxcfs could meet them while it starts.
+ * Copies a database that pmxcfs may be writing. Its files are read as plain bytes where possible,
+ * because an SQLite connection takes locks, which could get in the way of a pmxcfs that is
+ * starting.
  */
 public final class LiveDatabase {
     private static final Path PROCESSES = Path.of("/proc");
@@ -66,8 +67,9 @@ public final class LiveDatabase {
     }
 
     /**
-     * Returns whether the copy is consistent. It is unless the log began anew meanwhile: each page
-     * that was written to the database is still in the log, which is copied last.
+     * Copies the database and then its write-ahead log, and returns whether the copy is consistent.
+     * It is consistent unless the log was restarted meanwhile, because every page that was written
+     * to the database during the copy is still in the log.
      */
     private static boolean copyBytes(Path database, Path target) throws IOException {
         Optional<Path> log = logOf(database);
@@ -99,8 +101,9 @@ public final class LiveDatabase {
     /**
      * The write-ahead log that has transactions or will get them; empty if there is none.
      *
-     * <p>pmxcfs loses its locks when it goes to the background. So a program such as sqlite3 takes
-     * itself for the last user and deletes the log, and pmxcfs goes on with the deleted file.
+     * <p>pmxcfs loses its locks when it goes to the background. A program such as sqlite3 then
+     * assumes that it is the last user and deletes the log, while pmxcfs continues to write to the
+     * deleted file.
      */
     static Optional<Path> logOf(Path database) throws IOException {
         Path named = DatabaseFiles.beside(database, "-wal");

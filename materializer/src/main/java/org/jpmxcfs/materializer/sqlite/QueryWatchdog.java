@@ -17,10 +17,14 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.DaemonThreads;
 
 /**
- * Measures the time and memory of a query from a thread of its own.
+ * Measures the time and memory of one query from a separate thread.
  *
- * <p>SQLite can stop a query only between rows, but one row or one function may take minutes and
- * gigabytes. A query that passes a limit by a margin is therefore reported as unstoppable.
+ * <p>The query's thread starts the watchdog, polls {@link #violation}, and closes it. Only the
+ * watchdog's thread sets the violation, and the first violation is never replaced.
+ *
+ * <p>SQLite can interrupt a query only between its instructions, but one row or one function may
+ * take minutes and gigabytes. A query that exceeds a limit by a further margin is therefore
+ * reported as unstoppable.
  */
 final class QueryWatchdog implements AutoCloseable {
     private static final int MEMORY_MIB_MAX = 256;
@@ -35,7 +39,10 @@ final class QueryWatchdog implements AutoCloseable {
     private final long queryThreadId = Thread.currentThread().getId();
     private final long residentMibAtStart;
     private volatile Optional<String> violation = Optional.empty();
+
+    /** Whether the query's thread is in {@link #deliver}, where only its processor time counts. */
     private volatile boolean isDelivering;
+
     private volatile boolean isClosed;
 
     private QueryWatchdog(Duration limit, Consumer<String> onUnstoppable) throws IOException {

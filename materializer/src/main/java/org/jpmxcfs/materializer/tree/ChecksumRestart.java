@@ -8,8 +8,9 @@ import org.jpmxcfs.materializer.views.Bookkeeping;
 /**
  * The line of the cluster log at which every node restarts {@link Tree#checksum}.
  *
- * <p>Its text has the mask of a redaction on purpose. An older release cannot restart its checksum.
- * The mask makes that checksum unknown, so it is not compared with the restarted ones.
+ * <p>The text deliberately contains the mask of a redaction. An older release cannot restart its
+ * checksum, but the mask makes it treat the checksum as unknown, so that it is not compared with
+ * the restarted checksums of other nodes.
  */
 public final class ChecksumRestart {
     private static final int PRIORITY_INFO = 6;
