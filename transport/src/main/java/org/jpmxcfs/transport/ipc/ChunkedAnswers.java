@@ -5,9 +5,14 @@ import java.util.Map;
 import org.jpmxcfs.log.model.MalformedException;
 
 /**
- * Splits large answers into chunks, and keeps the rest until the client asks for it. Beyond a limit
- * for all connections, the rest that has waited longest is discarded, so clients that stop reading
- * cannot block others. One thread at a time. SPEC, section "IPC".
+ * Splits large IPC answers into chunks, and keeps each answer until its client has fetched the last
+ * chunk. The protocol is described in {@code docs/internals/mount.md}, under "IPC".
+ *
+ * <p>At most one answer is kept for each connection, and at most 32 MiB for all connections
+ * together. Beyond that limit, the answer that has waited longest is discarded, so clients that
+ * stop reading cannot block others.
+ *
+ * <p>This class is not thread-safe. The server calls it only on the thread of libqb's loop.
  */
 public final class ChunkedAnswers {
     /** The number of the request for the next chunk. Its body is the chunk's index. */
@@ -18,7 +23,10 @@ public final class ChunkedAnswers {
 
     private static final int KEPT_BYTES_MAX = 2 * ANSWER_BYTES_MAX;
 
-    private final Map<Long, Chunk> lastSent = new LinkedHashMap<>(); // by connection, oldest first
+    /** By connection, the chunk sent last of an unfinished answer. The longest wait comes first. */
+    private final Map<Long, Chunk> lastSent = new LinkedHashMap<>();
+
+    /** The total size of the kept answers, including the chunks that were already sent. */
     private long keptBytes;
 
     /** The range of an answer's data that one message carries. */

@@ -14,10 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows whether a {@link LogOutbox} has lost lines, also by a restart. Any thread may call.
+ * Tracks whether a {@link LogOutbox} has lost cluster log lines, so that the outbox can write a
+ * <em>gap</em> line in their place. Lines are lost if the outbox is full, if writing them fails, or
+ * if the process ends while they wait.
  *
- * <p>An empty file exists while lines wait whose clients have been answered, and until the gap for
- * a loss is written. A separate thread keeps the file, because no client may wait for the disk.
+ * <p>To detect the last case, an empty file exists whenever a line is still waiting although its
+ * client has been answered, and from a loss until its gap is written. A process that finds the file
+ * at its start writes a gap.
+ *
+ * <p>Any thread may call this class; its counters are guarded by its monitor. A separate thread
+ * creates and deletes the file, because no client may wait for the disk. The file therefore follows
+ * the state with a short delay.
  */
 public final class LogLosses {
     private static final Logger LOG = LoggerFactory.getLogger(LogLosses.class);
@@ -27,9 +34,22 @@ public final class LogLosses {
     private final LogMessage gap;
     private final Predicate<LogMessage> needsGap;
     private final ExecutorService keeper = DaemonThreads.pool("cluster-log-note", 1, 1);
-    private long waitingNumber; // of the last message whose client was answered before its end
-    private long endedNumber; // of the last message that was written or lost
-    private long droppedAfter; // the number before the last message that found no room; or 0
+
+    /**
+     * The highest number of a message whose client has been answered. While it exceeds {@link
+     * #endedNumber}, the end of the process would lose a line that its client believes to be
+     * logged.
+     */
+    private long waitingNumber;
+
+    /** The number of the last message that was written or lost. */
+    private long endedNumber;
+
+    /**
+     * The last queued message at the time of the newest drop, or 0. A gap is due once it has ended.
+     */
+    private long droppedAfter;
+
     private boolean isGapDue;
     private volatile boolean isFileWanted;
 
@@ -55,7 +75,10 @@ public final class LogLosses {
         }
     }
 
-    /** A message has found no room behind the one with this number. */
+    /**
+     * A message was dropped because the outbox was full or closed. {@code lastNumber} is the last
+     * message that was queued before it.
+     */
     synchronized void dropped(long lastNumber, LogMessage message) {
         if (needsGap.test(message)) {
             droppedAfter = lastNumber;

@@ -7,32 +7,49 @@ import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Names;
 
 /**
- * Decides which process speaks for a member. For the loop thread.
+ * Decides which process may act as one particular peer, if several claim to be that member. Only
+ * the loop thread uses it.
  *
- * <p>A copy of a member's disk has its key and id, so only the incarnation tells two processes
- * apart. All open connections to a member belong to one incarnation. A connection of another one is
- * held until the first of these rules applies:
+ * <p>A copy of a member's disk has the member's key and ID, so two processes can be told apart only
+ * by their <em>incarnation</em>, a number that differs for each start. All open connections to a
+ * member belong to one incarnation. A connection from another incarnation is held back until the
+ * first of these rules applies:
  *
  * <ol>
- *   <li>No connection of the present process is left: the newcomer is admitted, as after a restart.
+ *   <li>No connection of the present process is left. The newcomer is admitted, as after a restart.
  *       A ping ends the dead connections that a power failure leaves behind.
- *   <li>The newcomer has answered at the member's configured address, and the present process has
- *       only dialled in: the newcomer takes its place. This node dials that address to find out.
- *   <li>The present process has answered the ping: the newcomer is refused.
+ *   <li>The newcomer has answered at the member's configured address, while the present process has
+ *       only dialled in. The newcomer then takes its place. This node dials that address to find
+ *       out.
+ *   <li>The present process has answered the ping. The newcomer is refused.
  * </ol>
  *
- * <p>{@link Exclusion} is what the refused process does.
+ * <p>{@link Exclusion} describes what the refused process does.
  */
 final class Admission {
-    /** A second process is reported for this multiple of {@link LinkSettings#strandedNanos}. */
+    /**
+     * How long the warning about a second process lasts after the last refusal, as a multiple of
+     * {@link LinkSettings#strandedNanos}.
+     */
     private static final int WARNING_FACTOR = 3;
 
     private final NettyLinks links;
     private final PeerLink peer;
+
+    /** The connections that have identified themselves and await a decision. */
     private final List<PeerConnection> held = new ArrayList<>();
+
     private OptionalLong incarnation = OptionalLong.empty(); // of the present process
-    private LinkAddress answeredAt; // the configured address where it has answered; null for none
+
+    /**
+     * The configured address at which the present process has answered; null if it has only dialled
+     * in.
+     */
+    private LinkAddress answeredAt;
+
     private String warning = "";
+
+    /** When a newcomer was last refused. */
     private long refusedNanos;
 
     Admission(NettyLinks links, PeerLink peer) {
@@ -49,7 +66,10 @@ final class Admission {
         }
     }
 
-    /** A connection has ended or answered. Not at once: the caller may be {@link #decide}. */
+    /**
+     * Decides again after a connection has ended or answered. The decision runs as a separate task,
+     * because the caller may be {@link #decide} itself.
+     */
     void scheduleDecision() {
         if (!held.isEmpty()) {
             links.loop.execute(this::decide);

@@ -7,23 +7,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this process out of the cluster after a peer's {@link Admission} has refused it. For the
- * loop thread.
+ * Keeps this process out of the cluster after a peer's {@link Admission} has refused it as a second
+ * process of its member. Only the loop thread uses it, except for {@link #trouble}.
  *
- * <p>It has no links then, so that it cannot vote through a peer that does not reach the other
- * process. It dials only the peers that have refused it, which keeps their warnings up.
+ * <p>The process is excluded exactly while {@link #refusers} is not empty. It then has no links, so
+ * that it cannot vote through a peer that does not reach the other process. It dials only the peers
+ * that have refused it, so that they continue to warn about it.
  *
- * <p>The exclusion ends when a peer dials this process and admits it: then it is the one at the
- * configured address. Unless it was refused as a {@link Frame.Refused.Kind#COPY}, it also ends when
- * the refusals do. A copy stays out, or it would take over at each restart of the original.
+ * <p>The exclusion ends when a peer dials this process and admits it, which shows that this process
+ * is the one at the configured address. It also ends when no refusal has arrived for a while,
+ * unless the process was refused as a {@link Frame.Refused.Kind#COPY}. A copy stays excluded,
+ * because it would otherwise take over at each restart of the original.
  */
 final class Exclusion {
     private static final Logger LOG = LoggerFactory.getLogger(Exclusion.class);
 
     private final NettyLinks links;
-    private final Set<Integer> refusers = new HashSet<>(); // by node id
+
+    /** The node IDs of the peers that have refused this process. */
+    private final Set<Integer> refusers = new HashSet<>();
+
+    /**
+     * Whether any refusal has called this process a copy, so that the exclusion does not expire.
+     */
     private boolean isCopy;
+
+    /** When the last refusal arrived. */
     private long refusedNanos;
+
     private volatile Optional<String> trouble = Optional.empty();
 
     Exclusion(NettyLinks links) {

@@ -22,18 +22,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The remembered address of each host name. Safe to use from any thread.
+ * Resolves the host names of members, and remembers the address of each name across restarts.
  *
  * <p>The name server may be a guest of this cluster, so nothing waits for it once a name is known.
- * Each use of a name starts a lookup in the background. Its answer may be wrong, as from a fallback
- * server with a wildcard record. So an answer that differs is only a <i>candidate</i>: it is tried
- * as well, and replaces the remembered address once a connection has worked with it. Trying a wrong
- * address is harmless, since the certificate proves who answers there.
+ * Each use of a name starts a lookup in the background, unless one is already running. The answer
+ * may be wrong, for example if it comes from a fallback server with a wildcard record. An answer
+ * that differs from the remembered address is therefore only a <i>candidate</i>. It is tried as
+ * well, and replaces the remembered address only after a connection has worked with it. Trying a
+ * wrong address is harmless, since the certificate proves who answers there.
+ *
+ * <p>Any thread may call this class. Lookups and writes of the file run on its own threads.
  */
 final class HostNames implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostNames.class);
 
-    /** Several, so that a lookup that hangs does not delay a name of /etc/hosts. */
+    /**
+     * There are several threads, so that a hanging lookup does not delay a name from /etc/hosts.
+     */
     private static final int THREADS = 8;
 
     private static final int WAITING_MAX = 1024;
@@ -51,7 +56,10 @@ final class HostNames implements AutoCloseable {
     private final Runnable onChange;
     private final Map<String, InetAddress> known = new ConcurrentHashMap<>();
     private final Map<String, InetAddress> candidates = new ConcurrentHashMap<>();
+
+    /** The newest lookup of each name, which may still be running. */
     private final Map<String, CompletableFuture<InetAddress>> lookups = new ConcurrentHashMap<>();
+
     private Optional<Path> file = Optional.empty(); // guarded by this
 
     /** Calls {@code onChange} on any thread when a name has got a new address or candidate. */
@@ -63,7 +71,10 @@ final class HostNames implements AutoCloseable {
         return NetUtil.createByteArrayFromIpAddressString(host) == null;
     }
 
-    /** The address of a host. It is complete at once, unless the host is a name that is new. */
+    /**
+     * The address of a host. The future is already complete, unless the host is a name whose
+     * address is not known yet.
+     */
     CompletableFuture<InetAddress> resolve(String host) {
         if (!isName(host)) {
             try {
@@ -79,7 +90,7 @@ final class HostNames implements AutoCloseable {
         return last == null ? lookup : CompletableFuture.completedFuture(last);
     }
 
-    /** The same without waiting; empty while the address is unknown. */
+    /** As {@link #resolve}, but without waiting; empty while the address is unknown. */
     Optional<InetAddress> resolveNow(String host) {
         return Optional.ofNullable(resolve(host).exceptionally(unknown -> null).getNow(null));
     }
@@ -89,7 +100,10 @@ final class HostNames implements AutoCloseable {
         return Optional.ofNullable(candidates.get(host));
     }
 
-    /** The host has this address in a working connection. Remembers it, if it is the candidate. */
+    /**
+     * Reports that a connection to a host has worked at this address. If the address is the host's
+     * candidate, it becomes the remembered address.
+     */
     void confirm(String host, InetAddress address) {
         if (candidates.remove(host, address)) {
             known.put(host, address);

@@ -22,7 +22,15 @@ import org.jpmxcfs.transport.raft.node.Alarm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sockets where other nodes connect: one port, on all addresses or on some. */
+/**
+ * The server sockets on which this node accepts connections from other nodes. All of them use the
+ * same port. There is either one socket for all addresses, or one for each address of the wanted
+ * hosts; {@link #update} opens and closes sockets as those addresses change, and retries a bind
+ * that has failed.
+ *
+ * <p>The constructor waits for the loop thread, so it must run on another thread. After that only
+ * the loop thread uses this class, except where a method says otherwise.
+ */
 final class ListeningSockets {
     private static final Logger LOG = LoggerFactory.getLogger(ListeningSockets.class);
     private static final int BACKLOG = 256;
@@ -36,14 +44,21 @@ final class ListeningSockets {
     private final HostNames names;
     private final ServerBootstrap bootstrap;
     private final Alarm retry;
+
+    /**
+     * The address that the constructor has bound or tried to bind. Its port is that of all sockets.
+     */
     private final InetSocketAddress first;
+
+    /** The sockets that are bound or being bound, by their local address. */
     private final Map<InetAddress, Channel> sockets = new HashMap<>();
+
     private Set<String> wanted; // IP addresses and host names
     private boolean isClosed;
     private volatile Optional<String> trouble = Optional.empty();
 
     /**
-     * Opens the first socket. Waits for the loop thread; all other methods are for that thread.
+     * Opens the first socket, and waits for the result.
      *
      * @param isRequired false to leave further attempts to {@link #update}
      * @throws IOException if a required address cannot be used; the message is one line
@@ -99,7 +114,10 @@ final class ListeningSockets {
         return first;
     }
 
-    /** Listens on these hosts and no others, unless it listens on all. Connections stay. */
+    /**
+     * Listens on exactly these hosts from now on, unless the first socket listens on all addresses.
+     * Established connections stay open.
+     */
     void listenOn(Set<String> hosts) {
         if (!first.getAddress().isAnyLocalAddress()) {
             wanted = hosts;
@@ -107,7 +125,9 @@ final class ListeningSockets {
         }
     }
 
-    /** This node has this address in a working connection. */
+    /**
+     * Reports that a connection has worked with this local address; see {@link HostNames#confirm}.
+     */
     void confirm(InetAddress own) {
         wanted.forEach(host -> names.confirm(host, own));
     }

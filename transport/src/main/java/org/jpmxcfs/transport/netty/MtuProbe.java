@@ -14,12 +14,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out whether a path drops packets of the size that the interfaces allow. Links do not notice
- * that, because of {@link SmallSegments}. For the loop thread.
+ * Finds out whether a path drops packets of the size that the interfaces allow. The links
+ * themselves do not notice such a fault, because they use {@link SmallSegments}.
  *
  * <p>The probe is a plain TCP connection that sends a marker and then more bytes than a jumbo frame
  * holds. The peer closes it when all have arrived. If that does not happen although the peer
  * answers a ping on the link, large packets are lost.
+ *
+ * <p>An instance makes one probe, on the loop thread. Its stage only advances, and it reports at
+ * most one result to the path. It reports lost packets only while the link is still open, and
+ * reports nothing if the peer resets the probe.
  */
 final class MtuProbe extends ChannelInboundHandlerAdapter {
     /** Interval between the probes of a node, which take its paths in turn. */
@@ -35,7 +39,10 @@ final class MtuProbe extends ChannelInboundHandlerAdapter {
 
     private final NettyLinks links;
     private final PeerPath path;
+
+    /** The path's regular connection, on which the ping is sent. */
     private final PeerConnection link;
+
     private Channel channel; // null until the address is resolved
     private long sentNanos;
     private Stage stage = Stage.CONNECTING;

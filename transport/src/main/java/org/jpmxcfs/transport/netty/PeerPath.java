@@ -18,43 +18,74 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One address of another node, and the connection to it. The node with the lower id dials; the
- * other one does so, too, when there was no connection for {@link LinkSettings#patienceNanos},
- * because a firewall may let only one of them through. If both have dialled, the higher one closes
- * its connection. For the loop thread.
+ * One address of another node, and the connections to that address. This class decides when to
+ * dial, backs off after failures, and closes redundant connections. Only the loop thread uses it.
  *
- * <p>A detour is a path to an address that the configuration does not have. This node always dials
- * it, since only that shows that the address is right.
+ * <p>The node with the lower ID dials. The other node dials too if there has been no connection for
+ * {@link LinkSettings#patienceNanos}, because a firewall may allow only one direction. If both have
+ * dialled, the node with the higher ID closes the connection that it has dialled. At most one open
+ * connection was dialled by the peer, because a new one replaces the previous one.
+ *
+ * <p>A <em>detour</em> is a path to an address that is not in the configuration. This node always
+ * dials a detour itself, and only its own connection counts, since an incoming connection does not
+ * show that the address is right.
  */
 final class PeerPath {
-    /** Both nodes know a path by its number: that of its link, plus this for a detour. */
+    /**
+     * Both nodes identify a path by its number. That is the number of its link, plus this constant
+     * for a detour.
+     */
     static final int FIRST_DETOUR = LinkAddress.LINKS_MAX;
 
     static final int NUMBER_MAX = FIRST_DETOUR + LinkAddress.LINKS_MAX - 1;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerPath.class);
 
-    /** After a connection that lived this long, pauses are short again. */
+    /** A connection that has stayed open for longer than this resets the backoff. */
     private static final long GOOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int DOUBLINGS_MAX = 20;
     private static final int HANDSHAKE_DOUBLINGS_MAX = 3;
 
-    /** Pauses are so much longer while another path works, so that needed attempts come first. */
+    /**
+     * Multiplies the longest pause between attempts while another path to the peer works, so that
+     * attempts to reach unconnected peers come first.
+     */
     private static final int SPARE_FACTOR = 4;
 
     final PeerLink peer;
     final int number;
     private final NettyLinks links;
-    final List<PeerConnection> connections = new ArrayList<>(); // the newest open one last
+
+    /**
+     * Attempts that are not open yet come first, followed by the open connections, oldest first.
+     */
+    final List<PeerConnection> connections = new ArrayList<>();
+
     private LinkAddress address; // null if only the peer knows this path
+
+    /** The earliest time of the next attempt. */
     private long dialAtNanos;
+
+    /** The number of consecutive failed attempts. Each one doubles the pause, up to a limit. */
     private int failures;
+
+    /** Whether the next attempt uses the host's candidate address; see {@link #nextTarget}. */
     private boolean isCandidateNext;
+
+    /**
+     * Whether the kernel chooses the source address of the next attempt; see {@link #sourceFor}.
+     */
     private boolean isSourceLeftToKernel;
+
     private int expiredHandshakes; // since the last connection
+
+    /** Why the last attempt failed, for the status; empty once a connection has opened. */
     private String fault = "";
+
+    /** Whether that failure was a refusal by the peer. */
     private boolean isRefused;
+
     private boolean dropsLargePackets;
 
     PeerPath(NettyLinks links, PeerLink peer, int number) {
@@ -100,7 +131,7 @@ final class PeerPath {
         return peer.isLower || isDetour();
     }
 
-    /** Whether nothing is left of it. */
+    /** Whether this path has neither an address nor a connection, so that it can be removed. */
     boolean isUnused() {
         return address == null && connections.isEmpty();
     }
@@ -194,7 +225,10 @@ final class PeerPath {
         expiredHandshakes = Math.min(expiredHandshakes + 1, HANDSHAKE_DOUBLINGS_MAX);
     }
 
-    /** Whether a handshake is under way. Open connections come after one that is not. */
+    /**
+     * Whether a handshake is under way. Only the first connection can be in one, as the open ones
+     * come last.
+     */
     boolean isSecuring() {
         return !connections.isEmpty() && connections.get(0).isSecuring();
     }

@@ -10,22 +10,39 @@ import org.jpmxcfs.log.util.StallWatch;
 import org.jpmxcfs.transport.raft.node.BlockingLoop;
 
 /**
- * An event loop whose thread does blocking work itself, while a stand-in runs the loop if that work
- * stalls. An append usually takes microseconds, so passing each to another thread and back would
- * cost more than the append.
+ * A Netty event loop whose thread does blocking work itself, and which a second thread, the
+ * <em>stand-in</em>, takes over if that work stalls. An append usually takes microseconds, so
+ * handing each one to another thread and back would cost more than the append.
  *
- * <p>At most one of the two threads owns the loop at a time, and it changes hands only between two
- * tasks. So channels and tasks see one thread, as Netty requires.
+ * <p>The loop's thread gives up its ownership before the work. If the {@link StallWatch} reports
+ * the work as stalled, the watching thread becomes the owner, and serves sockets and tasks until
+ * the work has ended. The loop's thread then waits until the stand-in has handed the loop back.
+ *
+ * <p>At most one of the two threads owns the loop at a time, and ownership changes only between two
+ * tasks, or at the blocking call that ends a task. Channels and tasks therefore never run
+ * concurrently, as Netty requires. Wherever other classes speak of the <em>loop thread</em>, they
+ * mean the current owner.
  */
 final class StandInLoop extends SingleThreadIoEventLoop implements BlockingLoop {
     /** Tasks run for at most this time before the sockets are served again. */
     private static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final StallWatch<Runnable> watch;
+
+    /** Released by the stand-in when it has stopped running the loop. */
     private final Semaphore handedBack = new Semaphore(0);
-    private volatile Thread owner; // null before the start, and at the beginning of a stall
-    private boolean hasStandIn; // for the owner
-    private boolean isWorkDone; // likewise
+
+    /**
+     * The thread that may run the loop. It is null before the start, during blocking work until the
+     * stand-in takes over, and while the loop is handed back.
+     */
+    private volatile Thread owner;
+
+    /** Whether the stand-in is running the loop. Only the owner uses this field. */
+    private boolean hasStandIn;
+
+    /** Tells the stand-in that the stalled work has ended. Only the owner uses this field. */
+    private boolean isWorkDone;
 
     StandInLoop(IoEventLoopGroup group, Executor threads, IoHandlerFactory handler, String name) {
         super(group, threads, handler);
@@ -47,7 +64,7 @@ final class StandInLoop extends SingleThreadIoEventLoop implements BlockingLoop 
 
     @Override
     public void runBlocking(Runnable work, Runnable done) {
-        if (hasStandIn) { // both threads may wait then
+        if (hasStandIn) { // there is no third thread, so a stall here blocks the loop
             work.run();
         } else {
             runWatched(work);

@@ -16,14 +16,20 @@ import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
-/** Tests whether a private key belongs to a certificate, by a signature. */
+/**
+ * Tests whether a private key belongs to a certificate, by signing with the key and verifying with
+ * the certificate.
+ */
 public final class KeyMatch {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]+)-----END");
 
     private KeyMatch() {}
 
-    /** Whether the first certificate of a PEM file lacks its key; false if there is none. */
+    /**
+     * Whether {@code key} is not the private key of the first certificate in a PEM file. The result
+     * is false if the file holds no certificate.
+     */
     public static boolean isMismatch(byte[] certificate, byte[] key) {
         PublicKey certified;
         try {

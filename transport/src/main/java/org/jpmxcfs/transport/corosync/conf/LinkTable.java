@@ -43,8 +43,9 @@ public record LinkTable(Map<Integer, List<LinkAddress>> byMember) {
     }
 
     /**
-     * The addresses at which a member looks for the others: those on the links that it has, too. If
-     * two members share no link, a router may still connect them, so all addresses are tried.
+     * The addresses at which a member dials the others: for each of them, the addresses on the
+     * links that both have. If two members share no link, a router may still connect them, so all
+     * addresses are tried.
      */
     public Map<Integer, List<LinkAddress>> seenFrom(int nodeId) {
         Map<Integer, List<LinkAddress>> seen = new HashMap<>();

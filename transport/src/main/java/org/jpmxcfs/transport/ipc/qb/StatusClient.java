@@ -13,8 +13,11 @@ import org.jpmxcfs.transport.ipc.RequestReader;
 import org.jpmxcfs.transport.libc.Native;
 
 /**
- * Reads and sets the status entries and the cluster log of a running pmxcfs, as Proxmox's tools do.
- * Keys and node names are in the form of {@link Names}. One thread.
+ * Reads and sets the status entries and the cluster log of a running pmxcfs through its IPC
+ * service, as Proxmox's tools do. Keys and node names are in the form of {@link Names}.
+ *
+ * <p>All connections of a client share one native buffer for the request and its answer. Only one
+ * thread at a time may therefore use a client or any of its connections.
  */
 public final class StatusClient {
     private static final int SET_STATUS = 4;

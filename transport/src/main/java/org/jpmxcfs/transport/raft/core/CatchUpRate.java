@@ -1,19 +1,26 @@
 package org.jpmxcfs.transport.raft.core;
 
 /**
- * Measures how fast a peer that is behind receives the entries that it lacks.
+ * Measures how fast a lagging peer receives the entries that it lacks, so that the leader can
+ * decide whether to send it a snapshot instead.
  *
- * <p>Entries are better than a snapshot, which leaves a permanent gap in the peer's history. But
- * the peer has no quorum until it has all of them. So it gets entries for one period, and further
- * ones only if a few more periods would complete them.
+ * <p>Entries are preferred, because a snapshot leaves a permanent gap in the peer's history. But
+ * the peer has no quorum until it has caught up. So it gets entries for one period, and the leader
+ * then switches to a snapshot if the rest would take more than a few further periods and is larger
+ * than the snapshot.
+ *
+ * <p>The counters cover only the current period, which restarts after a long silence of the peer.
+ * The leader has one instance for each peer, and only the thread that owns the {@link Replica} uses
+ * it.
  */
 final class CatchUpRate {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final long PERIOD_NANOS = 10 * NANOS_PER_SECOND;
 
     /**
-     * The limit for the rest, in periods. It covers a weekend of HA on a slow machine. The real
-     * time is shorter, since the first period includes the warm-up of a peer that has just started.
+     * How many more periods the remaining entries may take. That is enough for the entries that HA
+     * writes in a weekend, on a slow machine. The real time is shorter than the estimate, since the
+     * first period includes the warm-up of a peer that has just started.
      */
     private static final int FURTHER_PERIODS_MAX = 3;
 
@@ -28,14 +35,14 @@ final class CatchUpRate {
         periodStartNanos = nowNanos;
     }
 
-    /** The peer has sent a message, the first one for {@code silentNanos}. */
+    /** Notes a message from the peer that follows a silence of {@code silentNanos}. */
     void heard(long silentNanos, long nowNanos) {
         if (silentNanos > SILENCE_NANOS_MAX) {
             restart(nowNanos);
         }
     }
 
-    /** The peer has confirmed a message with so many entries. */
+    /** Notes that the peer has acknowledged this many entries and bytes. */
     void received(int count, int bytes) {
         receivedCount += count;
         receivedBytes += bytes;

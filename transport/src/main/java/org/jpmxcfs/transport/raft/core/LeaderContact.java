@@ -6,32 +6,59 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * When this replica's state was last known to be current. The others may have gone on without it
- * since, so its quorum ends {@link RaftSettings#LEASE_NANOS} later.
+ * Tracks when this replica's state was last known to be current, and derives the quorum lease from
+ * that time. The other members may have continued without this replica since then, so its quorum
+ * ends {@link RaftSettings#LEASE_NANOS} later.
  *
- * <p>A follower's state is current as of a message of the leader, once it has applied what that
- * message said is committed. A leader's is current as of the answers of a majority, once it has
- * applied what was committed then.
+ * <p>A <em>contact</em> says that a certain index was committed at a certain time. A follower gets
+ * one with a message from the leader, and a leader gets one from the replies of a majority. A
+ * contact renews the lease only after the replica has applied that index, and the renewed lease
+ * runs from the time of the contact. The end of the lease never moves backwards.
  *
- * <p>Unlike election timeouts, these times include pauses of this replica: its state ages in them.
+ * <p>Unlike election timeouts, these times include pauses of this process, because the state ages
+ * during a pause too. A message that is read shortly after a pause may have arrived during it, so
+ * it is dated to the beginning of the pause.
+ *
+ * <p>Only the thread that owns the {@link Replica} uses this class.
  */
 final class LeaderContact {
     private record Contact(long committedIndex, long atNanos) {}
 
-    /** After a pause, messages that have waited are read within this time. */
+    /**
+     * The time after a pause within which all messages that arrived during it are assumed to be
+     * read.
+     */
     private static final long BACKLOG_NANOS = RaftSettings.ELECTION_NANOS_MIN;
 
     private final int self;
-    private final Deque<Contact> unapplied = new ArrayDeque<>(); // the oldest first
-    private final Map<Integer, Long> answeredNanos = new HashMap<>(); // by peer, since the election
+
+    /** The contacts whose index is not applied yet, oldest first and with ascending indexes. */
+    private final Deque<Contact> unapplied = new ArrayDeque<>();
+
+    /** By node ID, when each member last replied to this replica since its election as leader. */
+    private final Map<Integer, Long> answeredNanos = new HashMap<>();
+
     private long electedNanos;
     private long nowNanos;
+
+    /** The beginning of the pause to which waiting messages are dated. */
     private long pausedAtNanos;
-    private long backlogNanos; // until the messages from that pause count as read
-    private long currentNanos; // when the lease begins
-    private boolean hasPaused; // since then
-    private long pausedNanos; // the sum of those pauses
-    private long storingNanos; // the sum of the waits for the disk since then
+
+    /** The time left until the messages from that pause count as read; not positive afterwards. */
+    private long backlogNanos;
+
+    /** When the state was last known to be current, which is when the lease began. */
+    private long currentNanos;
+
+    /** Whether this process has paused since {@link #currentNanos}. */
+    private boolean hasPaused;
+
+    /** The total length of the pauses since {@link #currentNanos}. */
+    private long pausedNanos;
+
+    /** The total time since {@link #currentNanos} for which writes have waited for the disk. */
+    private long storingNanos;
+
     private QuorumLease lease = QuorumLease.NONE;
 
     LeaderContact(int self, long nowNanos) {
@@ -43,7 +70,10 @@ final class LeaderContact {
         return lease;
     }
 
-    /** How much of the lease has passed in pauses and waits for the disk, which cannot renew it. */
+    /**
+     * How much of the lease was spent in pauses or waiting for the disk, when this replica could
+     * not renew it.
+     */
     long pausedNanos() {
         return pausedNanos + storingNanos;
     }
@@ -80,7 +110,7 @@ final class LeaderContact {
         nowNanos = newNanos;
     }
 
-    /** When the message of this step has arrived, at the earliest. */
+    /** The earliest time at which the message of this step can have arrived. */
     private long arrivalNanos() {
         return backlogNanos > 0 ? pausedAtNanos : nowNanos;
     }
@@ -128,7 +158,7 @@ final class LeaderContact {
         answeredNanos.put(peer, arrivalNanos());
     }
 
-    /** A leader's contact is the time since which a majority has answered. */
+    /** Adds a leader's contact. Its time is the latest one since which a majority has replied. */
     void leads(Membership members, long committedIndex) {
         answeredNanos.put(self, nowNanos);
         long sinceElection =

@@ -1,14 +1,18 @@
 package org.jpmxcfs.transport.raft.core;
 
 /**
- * How long a node has quorum unless its replica says otherwise. A lease ends by itself, so it also
- * ends if the thread that owns the replica hangs.
+ * The period for which a node has quorum, unless its replica issues a new lease. A lease is
+ * immutable and expires with time alone, so any thread can check it, and quorum ends even if the
+ * thread that owns the replica hangs.
  */
 public sealed interface QuorumLease {
     /** No quorum. */
     QuorumLease NONE = new Constant(false);
 
-    /** That of the only voter: no other node can commit anything. */
+    /**
+     * A lease that never ends. The only voter of a cluster has it, as no other node can commit
+     * anything.
+     */
     QuorumLease UNLIMITED = new Constant(true);
 
     /** Whether the node has quorum at this time, by the clock that its replica is given. */
@@ -22,7 +26,7 @@ public sealed interface QuorumLease {
         }
     }
 
-    /** A lease that has ended at {@code endNanos}. */
+    /** A lease that holds until just before {@code endNanos}. */
     record Until(long endNanos) implements QuorumLease {
         @Override
         public boolean holdsAt(long nowNanos) {

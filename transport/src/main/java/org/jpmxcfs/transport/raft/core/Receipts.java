@@ -7,13 +7,18 @@ import java.util.Map;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 /**
- * Callers that wait until another node has applied what this one has, or has no quorum. That node
- * is asked until it confirms one of the two, or its lease must have ended.
+ * Lets callers wait until another node has applied everything that this node had applied when the
+ * wait began, or has no quorum.
  *
- * <p>The leader is asked as well. It passes the question on, and answers for a node that it has
- * lost. So such a node costs one wait, however many calls follow.
+ * <p>That node is asked repeatedly until it confirms one of the two. The leader is asked as well:
+ * it relays the question, and answers by itself for a node that it knows to have lost quorum. An
+ * unreachable node therefore delays only the first calls, and not every later one.
  *
- * <p>Like those of the lease, the times of a wait include pauses of this replica.
+ * <p>Each wait is released once: when it is confirmed, or after {@link
+ * RaftSettings#RECEIPT_NANOS_MAX}, by which time the lease of a node that lacks the entries has
+ * ended. As with the lease, this time includes pauses of this process.
+ *
+ * <p>Only the thread that owns the {@link Replica} uses this class.
  */
 final class Receipts {
     private static final class Wait {
@@ -34,7 +39,9 @@ final class Receipts {
     private final Log log;
     private final Leader leader;
     private final List<Wait> waits = new ArrayList<>();
-    private final Map<Integer, Long> confirmedIndex = new HashMap<>(); // the highest, by node id
+
+    /** By node ID, the highest index that the node has confirmed. */
+    private final Map<Integer, Long> confirmedIndex = new HashMap<>();
 
     Receipts(TermState termState, Log log, Leader leader) {
         this.termState = termState;
@@ -46,7 +53,10 @@ final class Receipts {
         waits.add(new Wait(input, log.deliveredIndex(), nowNanos));
     }
 
-    /** Answers before this step delivers entries: messages are sent before those are applied. */
+    /**
+     * Answers another node's query. This must run before the step delivers entries, because the
+     * step's messages are sent before those entries are applied.
+     */
     void asked(int from, Message.AppliedQuery query, boolean isQuorate, Step step) {
         if (log.deliveredIndex() >= query.index() || !isQuorate) {
             step.send(from, new Message.AppliedReply(termState.term(), query.index()));
@@ -58,7 +68,10 @@ final class Receipts {
         confirmedIndex.merge(node, index, Math::max);
     }
 
-    /** Answers for another node, or asks it. The query is repeated, and then finds its reply. */
+    /**
+     * Answers a query on behalf of another node if its answer is known, and otherwise asks that
+     * node. The sender repeats its query, and gets the answer then.
+     */
     void relay(int from, Message.RelayQuery query, Step step) {
         if (isConfirmed(query.node(), query.index(), step)) {
             step.send(from, new Message.RelayReply(termState.term(), query.node(), query.index()));

@@ -7,8 +7,9 @@ import org.jpmxcfs.transport.raft.wire.Message;
  * Recognizes that this replica's machine was rolled back to a snapshot that includes its memory.
  *
  * <p>Such a replica has not restarted, and its memory agrees with its disk. Only a peer can reveal
- * the rollback, by naming an entry that this replica has acknowledged or created, and does not
- * know. A running replica forgets neither, so a delayed or repeated message is never evidence.
+ * the rollback, by naming an entry that this replica once acknowledged or created but no longer
+ * knows of. A replica that runs normally never forgets such an entry, so a delayed or repeated
+ * message is never evidence.
  */
 record RollbackEvidence(RecoveryDoubt recoveryDoubt, Follower follower, Leader leader) {
     boolean isIn(Input input) {

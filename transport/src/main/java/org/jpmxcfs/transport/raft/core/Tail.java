@@ -5,9 +5,18 @@ import java.util.List;
 import org.jpmxcfs.log.model.Entry;
 
 /**
- * The newest entries of the journal, in memory and without gaps. It is a ring that also stores each
- * entry's {@link Weight}, because reading an old entry only to drop it would miss the processor's
- * caches on the path of every write.
+ * The newest entries of the journal, kept in memory so that {@link Log} can send and deliver them
+ * without reading the disk.
+ *
+ * <p>It holds exactly the indexes from {@code firstIndex} to {@code firstIndex + size - 1}, without
+ * gaps. Entries are added at the new end, and removed at either end. The log decides when to remove
+ * them, and keeps every entry that is not stored yet.
+ *
+ * <p>The entries are in a ring buffer. A second ring holds each entry's {@link Weight}, because
+ * reading an old entry only to subtract its weight would cause a CPU cache miss on the path of
+ * every write.
+ *
+ * <p>Only the thread that owns the {@link Replica} uses this class.
  */
 final class Tail {
     private static final int INITIAL_CAPACITY = 16;
@@ -17,6 +26,8 @@ final class Tail {
     private int[] weights = new int[INITIAL_CAPACITY];
     private long firstIndex;
     private int size;
+
+    /** The sum of the weights of the entries. */
     private long bytes;
 
     int size() {
@@ -75,7 +86,10 @@ final class Tail {
         size--;
     }
 
-    /** Consecutive entries from one that this contains; only the first may exceed the bytes. */
+    /**
+     * Returns consecutive entries from {@code fromIndex} on, within both limits. The first entry is
+     * returned even if it alone exceeds {@code bytesMax}.
+     */
     List<Entry> from(long fromIndex, int bytesMax, int countMax) {
         List<Entry> found = new ArrayList<>();
         long foundBytes = 0;

@@ -1,11 +1,16 @@
 package org.jpmxcfs.transport.raft.core;
 
 /**
- * Adapts the election timeouts to slow disks and links. Each is a multiple of its value in {@link
- * RaftSettings}.
+ * Adapts Raft's timeouts to slow disks and links. It keeps two factors by which the values in
+ * {@link RaftSettings} are multiplied: one for the silence between a leader and its followers, and
+ * one for the duration of an election. Each factor is a power of two between 1 and its maximum.
  *
- * <p>A timeout grows only on evidence that it was too short. The death of a leader is none, nor is
- * a partition, so failover on healthy machines takes no longer for them.
+ * <p>The silence factor grows only on evidence that the timeout was too short, such as a message
+ * from a leader that was already given up. A dead leader or a partition is no such evidence, so
+ * neither slows down later failovers on healthy machines. The election factor doubles with each
+ * further term that has no leader, and returns to 1 when a leader is found.
+ *
+ * <p>Only the thread that owns the {@link Replica} uses this class.
  */
 final class Timeouts {
     /** A leader may be silent for 2.4 to 4.8 s at most, so that an election fits into the lease. */
@@ -13,21 +18,32 @@ final class Timeouts {
 
     private static final int ELECTION_FACTOR_MAX = 16;
 
-    /** Time without a long silence after which the timeout for it is halved. */
+    /** The silence factor is halved after this much time without a long silence. */
     private static final long CALM_NANOS = RaftSettings.LEASE_NANOS;
 
-    /** What a first election may wait for syncs: a second one after a stall fits into the lease. */
+    /**
+     * The most extra time that a first election gets for slow syncs. It is short enough that a
+     * second election after a stall still fits into the lease.
+     */
     private static final long SYNC_ALLOWANCE_NANOS_MAX = 5 * RaftSettings.ELECTION_NANOS_MAX;
 
     private static final long NONE = -1;
 
     private int silenceFactor = 1;
+
+    /** When the last long silence was observed, or the silence factor last changed. */
     private long calmSinceNanos;
-    private long suspectedTerm = NONE; // in which a silence has timed out
-    private boolean hasSteppedDown; // and no leader was found since
+
+    /** The term whose leader this node has given up as silent, or {@link #NONE}. */
+    private long suspectedTerm = NONE;
+
+    /** Whether this node has stepped down for lack of replies, and has found no leader since. */
+    private boolean hasSteppedDown;
 
     private int electionFactor = 1;
-    private boolean isElecting; // no leader of the present term was heard
+
+    /** Whether no leader of the present term is known yet. */
+    private boolean isElecting;
 
     // --- silence between a leader and its followers ---------------------------------------------
 
@@ -41,12 +57,18 @@ final class Timeouts {
         suspectedTerm = term;
     }
 
-    /** The majority of this leader was silent for too long; only its re-election refutes that. */
+    /**
+     * This leader has stepped down because a majority was silent for too long. Only its re-election
+     * shows that the timeout was too short.
+     */
     void steppedDown() {
         hasSteppedDown = true;
     }
 
-    /** A message between a leader and a follower has arrived; it may refute a suspicion. */
+    /**
+     * Notes a message between a leader and a follower. If it is from the suspected term, that
+     * term's leader was given up too early, and the timeout grows.
+     */
     void received(long term, long nowNanos) {
         if (term == suspectedTerm) {
             suspectedTerm = NONE;
@@ -54,7 +76,11 @@ final class Timeouts {
         }
     }
 
-    /** The votes for this node took so long, and the first answers to it as a leader may, too. */
+    /**
+     * This node was elected, and the votes took {@code roundTripNanos}. The first replies to the
+     * new leader may take as long, so the timeout grows until it covers twice that time, or reaches
+     * its limit.
+     */
     void elected(long roundTripNanos, long nowNanos) {
         if (hasSteppedDown) {
             lengthen(nowNanos);
@@ -66,7 +92,8 @@ final class Timeouts {
     }
 
     /**
-     * Halves the timeout when half of it would have sufficed for a while, with a margin.
+     * Notes the length of a silence. The timeout is halved once all silences for {@link
+     * #CALM_NANOS} have stayed well below half of it.
      *
      * @param baseNanos the timeout for this silence on healthy machines
      */

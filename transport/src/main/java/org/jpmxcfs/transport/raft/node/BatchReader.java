@@ -18,8 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads batches of entries from the journal, and remembers damage that it meets. Safe to use from
- * any thread.
+ * Reads batches of entries from the journal when the replica no longer has them in memory, and
+ * remembers the last damage that it met, for the node's status.
+ *
+ * <p>Any thread may call it: reads run on the read thread, while other threads reset or query what
+ * it remembers. No journal reader stays open between batches, because an open reader would keep its
+ * segment from being deleted.
  */
 final class BatchReader {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);
@@ -28,8 +32,10 @@ final class BatchReader {
 
     private final Journal journal;
 
-    // Where a batch has ended, by the index of the next entry. Without it, each batch would scan
-    // its segment from the start. No reader stays open, since that would pin the segment.
+    /**
+     * Where each recent batch ended, by the index of the next entry. Without this hint, each batch
+     * would scan its segment from the start.
+     */
     private final Map<Long, RecordPosition> positions = new ConcurrentHashMap<>();
 
     private volatile Optional<Damage> damage = Optional.empty();
@@ -84,7 +90,7 @@ final class BatchReader {
         positions.clear();
     }
 
-    /** No member is sent these entries any more. */
+    /** Forgets damage up to this index, because no member will be sent those entries any more. */
     void forgetDamageUpTo(long index) {
         damage = damage.filter(found -> found.index() > index);
     }

@@ -5,7 +5,12 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Counts the events of the last 24 hours, a few a second at most. Safe to use from any thread. */
+/**
+ * Counts the events of the last 24 hours. It stores the time of each event, so it suits only events
+ * that occur at most a few times a second. Each call first discards the times that are a day old.
+ *
+ * <p>Any thread may call it; its methods are synchronized.
+ */
 final class LastDayCounter {
     private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
 

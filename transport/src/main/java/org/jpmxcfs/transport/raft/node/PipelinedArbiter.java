@@ -10,33 +10,43 @@ import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.transport.raft.core.Arbiter;
 
 /**
- * Discards decisions of the state that an unapplied entry may have outdated. A leader decides from
- * its applied state, but orders the result after its whole log. If an entry in between may concern
- * the same file:
+ * Keeps a leader from using a decision that an unapplied entry may have made obsolete.
+ *
+ * <p>A leader decides on a request from its applied state, for example at which offset an append
+ * lands. But the resulting entry goes to the end of its log, after entries that are not applied
+ * yet. This class remembers which paths those entries change. If one of them may concern the same
+ * file:
  *
  * <ul>
  *   <li>an append is refused with {@code FORBIDDEN}, and its caller repeats it;
- *   <li>a write or truncation keeps its inode, because the path may lead to another file by then.
+ *   <li>a write or truncation keeps addressing its inode, because the path may lead to another file
+ *       by then.
  * </ul>
  *
- * <p>So no entry needs a condition, and all versions apply the journal alike. Belongs to the loop
- * thread.
+ * <p>As a result, no entry needs a condition, and all versions apply the journal alike. A path is
+ * forgotten only after the entry that changed it has been applied. Only the loop thread uses this
+ * class.
  */
 public final class PipelinedArbiter implements Arbiter {
-    /** Every version refuses to set the time of the root. */
+    /** Takes the place of a refused append. Every version refuses to set the time of the root. */
     private static final Mutation REFUSED = new Mutation.SetMtime(Location.of(""), 1);
 
-    private static final int PATHS_MAX = 4096; // beyond which applied ones are removed
+    /** When a map reaches this size, the paths whose entries are applied are removed from it. */
+    private static final int PATHS_MAX = 4096;
 
     private final Arbiter state;
     private final LongSupplier appliedIndex;
     private final LongSupplier lastIndex;
     private final LongUnaryOperator terms; // by index
 
-    // The index of the newest entry that changes the content at a path, and the name.
+    /** By path, the index of the newest entry that writes or truncates the file. */
     private final Map<String, Long> written = new HashMap<>();
+
+    /** By path, the index of the newest entry that deletes it, or renames a file from or to it. */
     private final Map<String, Long> renamed = new HashMap<>();
-    private long anyPathIndex; // of the newest entry whose paths are unknown
+
+    /** The index of the newest entry whose paths are unknown, which may thus concern any file. */
+    private long anyPathIndex;
 
     public PipelinedArbiter(
             Arbiter state,
@@ -80,7 +90,11 @@ public final class PipelinedArbiter implements Arbiter {
         return mutation instanceof Mutation.Write || mutation instanceof Mutation.Truncate;
     }
 
-    /** Whether such a change of its path may be unapplied. Those of earlier leaders are unknown. */
+    /**
+     * Whether one of these changes to the mutation's path may be unapplied. The paths in the
+     * entries of earlier leaders are unknown, so the answer is true until an entry of the newest
+     * term is applied.
+     */
     private boolean isPending(Map<String, Long> changes, Mutation decided) {
         long applied = appliedIndex.getAsLong();
         return changes.getOrDefault(decided.at().path(), 0L) > applied

@@ -8,22 +8,35 @@ import java.util.function.LongSupplier;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 
 /**
- * Which other members are online: this node has a link to them, and they say that they take
- * changes. A link alone proves little: it stays up when a member has lost the leader or its disk is
- * full, and Proxmox's HA recovers guests only from a node that is offline.
+ * Tracks which other members are online. A member is online exactly if this node has a link to it
+ * and it has announced that it accepts changes.
  *
- * <p>The loop thread reports events; any thread may ask.
+ * <p>A link alone proves little, because it stays up when a member has lost the leader or its disk
+ * is full. The difference matters, since Proxmox's HA recovers guests only from a node that is
+ * offline.
+ *
+ * <p>The loop thread reports the events, and any thread may query. A query takes no lock, so it may
+ * see only part of a concurrent event.
  */
 public final class Presence {
-    /** The lease, less the 2 s of silence after which a link is given up. */
+    /**
+     * How long a member is presumed online after its link has gone down. This is the lease minus
+     * the 2 s of silence that have already passed when a link is given up.
+     */
     private static final long UNLINKED_NANOS_MAX =
             RaftSettings.LEASE_NANOS - TimeUnit.SECONDS.toNanos(2);
 
     private final LongSupplier nanoClock;
     private final long startNanos;
     private final Set<Integer> linked = ConcurrentHashMap.newKeySet();
+
+    /** The members whose last announcement said that they accept changes. */
     private final Set<Integer> quorate = ConcurrentHashMap.newKeySet();
-    private final Map<Integer, Long> contactNanos = new ConcurrentHashMap<>(); // the last one
+
+    /**
+     * By member, the time of its last announcement or of the loss of its link, whichever is later.
+     */
+    private final Map<Integer, Long> contactNanos = new ConcurrentHashMap<>();
 
     public Presence() {
         this(System::nanoTime);
@@ -70,8 +83,9 @@ public final class Presence {
     }
 
     /**
-     * Whether a member may claim quorum, as far as this node's own link to it shows. That is wrong
-     * for one that reaches only the leader, so it is for use where the leader cannot be asked.
+     * Whether a member may claim quorum, judged only by this node's own link to it. The answer is
+     * wrong for a member that reaches the leader but not this node, so use it only where the leader
+     * cannot be asked.
      */
     public boolean mayHaveQuorum(int member) {
         return linked.contains(member)

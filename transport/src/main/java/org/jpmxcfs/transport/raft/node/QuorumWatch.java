@@ -10,12 +10,22 @@ import org.jpmxcfs.transport.raft.core.QuorumLease;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 
 /**
- * Whether this node has quorum, and whether it is behind, by the newest leases of its replica. A
- * thread of its own notices their end, because the loop thread may hang on the disk. Safe to use
- * from any thread.
+ * Tells other threads whether this node has quorum, and whether it is <em>behind</em>: it has
+ * quorum, but its state may be so old that reads must wait.
+ *
+ * <p>The loop thread passes in the replica's two leases after each step. That thread may hang, for
+ * example on the disk, so a timer thread checks the leases as well. While the node has quorum by a
+ * limited lease, a check is always scheduled, so quorum ends even if the loop never takes another
+ * step.
+ *
+ * <p>Any thread may call this class. The listener runs outside its monitor, on the loop thread or
+ * on the timer thread.
  */
 final class QuorumWatch implements AutoCloseable {
-    /** A loop that runs takes several steps in this time, and each replaces or renews the lease. */
+    /**
+     * The loop counts as stalled if it has passed in no lease for this long. A running loop takes
+     * several steps in this time.
+     */
     private static final long STALL_NANOS = RaftSettings.ELECTION_NANOS_MAX;
 
     private final LongSupplier nanoClock;
@@ -24,11 +34,16 @@ final class QuorumWatch implements AutoCloseable {
             new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("cluster-quorum"));
     private final LastDayCounter losses;
     private volatile boolean isQuorate;
+
+    /** While this lease holds, reads need not wait. */
     private volatile QuorumLease readLease = QuorumLease.UNLIMITED;
 
     // Guarded by this.
     private QuorumLease lease = QuorumLease.NONE;
+
+    /** When the loop thread last passed in the leases. */
     private long givenNanos;
+
     private boolean isCheckScheduled;
     private boolean wasBehind; // at the last update
     private boolean isStopping;
@@ -57,7 +72,10 @@ final class QuorumWatch implements AutoCloseable {
         return isQuorate && !readLease.holdsAt(nanos);
     }
 
-    /** Waits until this node has caught up with now, or has no quorum; a lease's time at most. */
+    /**
+     * Waits until the state is current enough for a read that begins now, or the node has no
+     * quorum. It waits no longer than the length of a lease.
+     */
     synchronized void awaitCurrent() throws InterruptedException {
         long startNanos = nanoClock.getAsLong();
         long leftNanos = RaftSettings.LEASE_NANOS;
@@ -67,7 +85,7 @@ final class QuorumWatch implements AutoCloseable {
         }
     }
 
-    /** Lets no reader wait any more. */
+    /** Releases the waiting readers, and keeps later ones from waiting. */
     synchronized void prepareStop() {
         isStopping = true;
         notifyAll();

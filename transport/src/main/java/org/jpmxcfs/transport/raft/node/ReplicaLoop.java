@@ -38,13 +38,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the replica of a node: passes inputs to it and carries out its effects, one input after the
- * other. For the loop thread, except where a method says otherwise.
+ * Drives the Raft replica of a node: it passes inputs to the replica one at a time, and carries out
+ * the effects of each step. Only the loop thread may call it, except for the methods in the section
+ * "any thread".
  *
  * <p>A {@link StepWriter} carries out the writes, so the replica answers its peers while the disk
- * is slow. If something cannot be stored, the replica ends at once, as if the process had died. The
- * node then takes no part, and only serves reads. If the cause can disappear, as with a full disk,
- * a new replica is created from the stored state, as at a start.
+ * is slow. If something cannot be stored, the replica is discarded at once, as if the process had
+ * died. The node then takes no part in the cluster, and only serves reads. If the cause can
+ * disappear, as a full disk can, a new replica is created from the stored state, as at a start.
+ *
+ * <p>There is at most one replica at a time. The result of a write, a sync or a snapshot reaches
+ * only the replica that asked for it, and is dropped if that replica has ended. When a replica
+ * ends, the node gives up its quorum and every waiting caller gets an answer.
  */
 final class ReplicaLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
@@ -66,7 +71,12 @@ final class ReplicaLoop {
     private final LastDayCounter elections;
     private final PendingCalls calls = new PendingCalls();
     private final Map<Long, CompletableFuture<Void>> receipts = new HashMap<>(); // by wait id
-    private final List<Input.Received> replies = new ArrayList<>(); // of the present batch
+
+    /**
+     * The replies of peers in the present batch of inputs, which are processed in a single step.
+     */
+    private final List<Input.Received> replies = new ArrayList<>();
+
     private final Effects effects = new Effects();
     private final Alarm alarm; // rings when the replica or the status is due
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
@@ -77,24 +87,51 @@ final class ReplicaLoop {
     private volatile ReplicaStorage storage; // a restart replaces it
     private volatile Refusal refusal; // why there is no replica; null while there is one
     private volatile boolean acceptsChanges; // as of the last step
-    private volatile long storingNanos; // likewise
+
+    /** How long the oldest unfinished write had waited for the disk at the last step. */
+    private volatile long storingNanos;
+
     private volatile ClusterStatus status;
     private volatile long appliedIndex; // newest entry that readers see
-    private volatile long droppableIndex; // any thread sets it
-    private volatile OptionalLong timedOutNanos = OptionalLong.empty(); // of the newest change
+
+    /** The last entry that the journal may delete. Any thread may set it. */
+    private volatile long droppableIndex;
+
+    /** When this node's newest change timed out despite quorum; empty if it did not. */
+    private volatile OptionalLong timedOutNanos = OptionalLong.empty();
 
     private Links links;
     private ClusterListener listener;
     private Replica replica; // null while this node takes no part
-    private Replica newestReplica; // also after a failure has ended it; null while stopped
-    private StepWriter writer; // of that one, or of the last before the stop; null before
+
+    /**
+     * The same as {@link #replica}, but kept after a failure, so that entries can still be released
+     * to free a full disk. It is null while the loop is stopped.
+     */
+    private Replica newestReplica;
+
+    /** The writer of the newest replica, kept after a stop; null before the first replica. */
+    private StepWriter writer;
+
     private RequestNumbers numbers;
+
+    /** The members that the configuration asks for, which may differ from the replica's members. */
     private List<Member> wanted = List.of();
-    private List<Member> linked; // at the last call of links.connect(); null before
-    private boolean isFinishScheduled; // is in the loop's queue
+
+    /** The members that were last passed to {@code links.connect}; null before the first call. */
+    private List<Member> linked;
+
+    /** Whether a call of {@link #finishBatch} is already in the loop's queue. */
+    private boolean isFinishScheduled;
+
     private long publishedAtNanos;
-    private long ledTerm; // the newest in which this process has known a leader; 0 before
-    private CompletableFuture<Void> leadershipTransferred; // completes when this node does not lead
+
+    /** The newest term in which this process has known a leader; 0 before the first. */
+    private long ledTerm;
+
+    /** Completes when this node no longer leads; null unless a transfer of leadership is wanted. */
+    private CompletableFuture<Void> leadershipTransferred;
+
     private boolean stopped;
     private long lastWaitId;
 
@@ -137,7 +174,9 @@ final class ReplicaLoop {
 
     // --- any thread -----------------------------------------------------------------------------
 
-    /** Creates a replica from what is stored, and hands it to the loop. There must be none. */
+    /**
+     * Creates a replica from what is stored, and hands it to the loop. No replica may exist yet.
+     */
     void start(Links links, ClusterListener listener) throws IOException {
         this.links = links;
         this.listener = listener;
@@ -182,7 +221,7 @@ final class ReplicaLoop {
 
     /** Which of these requests of the last process were carried out, once that is certain. */
     CompletableFuture<Set<Long>> carriedOut(Set<Long> requests) {
-        // On the loop, and at once: each further request takes the place of an old one.
+        // Check on the loop without delay: each new request displaces the record of an old one.
         return CompletableFuture.completedFuture(requests)
                 .thenComposeAsync(ids -> firstApplied.thenApply(none -> done(ids)), this::execute);
     }
@@ -553,7 +592,10 @@ final class ReplicaLoop {
         return Long.MAX_VALUE;
     }
 
-    /** The first leader that a process finds was not necessarily elected in its time. */
+    /**
+     * Counts a leader in a new term as an election. The first leader that a process finds is not
+     * counted, since it may have been elected before the process started.
+     */
     private void countElection() {
         if (status.leader() != 0 && status.term() != ledTerm) {
             if (ledTerm != 0) {

@@ -9,12 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each start of a member a range of request numbers that is above those of all earlier
- * starts.
+ * Gives each start of a member a range of request numbers above those of all earlier starts, so
+ * that a new request is never mistaken for the repetition of an old one.
  *
- * <p>A reservation in the {@link MarkFile} takes two syncs, for which a restart must not wait. So
- * it covers many starts, and a note in memory says how much of it they have taken. The note ends
- * with the machine's boot, and the next start then reserves again.
+ * <p>A reservation in the {@link MarkFile} takes two syncs, for which a restart must not wait. One
+ * reservation therefore covers many starts, and a <em>note</em>, a file on a memory file system,
+ * records how much of it they have taken. The note disappears at a reboot, and the next start then
+ * makes a new reservation. A range is used only if it lies within a stored reservation.
+ *
+ * <p>Calls must not overlap; {@link ReplicaLoop} makes one whenever it creates a replica.
  *
  * @param note holds the first free number, and the end of the reservation that it belongs to
  */
@@ -40,7 +43,10 @@ record RequestRanges(MarkFile marks, Path note) {
         return first;
     }
 
-    /** Nothing is free if another reservation has followed the note, as by an older release. */
+    /**
+     * The first unused number of the reservation. Nothing is free if the note is missing, or if it
+     * belongs to an earlier reservation, as it does after an older release has run.
+     */
     private long firstFree() {
         long end = marks.nextRequestId();
         try {

@@ -15,12 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small file that can be replaced atomically on a full disk, unless the file system is
- * copy-on-write. Spare files beside it hold the space. On a full disk the file and a spare exchange
- * their blocks, because another program could take any block that was freed in between.
+ * A small file that can be replaced atomically even on a full disk, unless the file system is
+ * copy-on-write.
  *
- * <p>The blocks of a file with a second hard link belong to a backup, so replacing that file uses
- * up one spare. The second spare serves the later writes.
+ * <p>Two spare files beside it reserve the space. On a full disk, the new content is written into a
+ * spare, and the spare and the file then exchange their names. No block is freed in between,
+ * because another program could take it. At every moment, including after a crash, the file's name
+ * refers to either the complete old content or the complete new content.
+ *
+ * <p>If the file has a second hard link, its blocks belong to a backup and cannot become a spare.
+ * Replacing such a file uses up one spare, and the second spare serves the later writes.
+ *
+ * <p>This class is not thread-safe. {@link MarkFile} serializes the calls.
  */
 final class ReservedFile {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);

@@ -9,8 +9,16 @@ import java.util.function.Consumer;
 import org.jpmxcfs.transport.raft.core.Step;
 
 /**
- * Carries out the writes of one replica in order, while its loop continues. Steps that arrive
- * during a write share the next one. For the loop thread.
+ * Carries out the writes of one replica while its loop continues to run.
+ *
+ * <p>Steps are written in the order in which they were added, and at most one batch is being
+ * written at a time. Steps that arrive during a write form the next batch. A step is reported as
+ * written only after its whole batch has been stored without any exception. After a failure, the
+ * waiting steps are not written, and the owner must add no more.
+ *
+ * <p>Only the loop thread calls this class, and the callbacks run on it. The write itself runs
+ * through {@link BlockingLoop}, possibly at the same time as other tasks of the loop, so it touches
+ * only its own {@link Batch} and the storage.
  */
 final class StepWriter {
     private final ReplicaStorage storage;
@@ -18,16 +26,23 @@ final class StepWriter {
     private final Consumer<List<Step>> written;
     private final Consumer<Throwable> failed;
     private final Runnable writeWaiting = this::writeWaiting;
+
+    /** Completes when {@link #end} has been called and no write is scheduled or running. */
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** The steps for the next batch. */
     private List<Step> waiting = new ArrayList<>();
-    private long committedIndex; // to be saved after them; 0 for none
-    private boolean isBusy; // a write is scheduled or runs
+
+    /** The committed index to save after the waiting steps; 0 for none. */
+    private long committedIndex;
+
+    private boolean isBusy; // a write is scheduled or running
     private boolean isEnding;
 
     /**
      * A writer without work.
      *
-     * @param failed gets the first failure, after which nothing is written
+     * @param failed receives the exception of a write that has failed
      */
     StepWriter(
             ReplicaStorage storage,
