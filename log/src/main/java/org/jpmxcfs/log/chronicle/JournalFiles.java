@@ -33,9 +33,10 @@ import org.jpmxcfs.log.model.Entry;
  * {@link #check} reads them, continues past any damage, and lists the gaps. The methods that read
  * entries or repair files then work on the result of the last check.
  *
- * <p>The selected segments all belong to one journal, and both their numbers and their cycles
- * ascend. Selecting and checking change no segment. A repair holds the writer's lock, and fails
- * with {@code IN_USE} while another process writes the journal.
+ * <p>The selected segments all belong to one journal, and both their numbers and their cycles (the
+ * periods after which Chronicle names the files) ascend. Selecting and checking change no segment.
+ * A repair holds the writer's lock, and fails with {@code IN_USE} while another process writes the
+ * journal.
  *
  * <p>This class is not thread-safe.
  */
@@ -45,7 +46,10 @@ public final class JournalFiles {
     /** The segments of the journal in the order of their numbers. Some numbers may be missing. */
     private final List<Segment> selected = new ArrayList<>();
 
-    /** Files of another journal or continuation, and older files with a damaged first record. */
+    /**
+     * Files of another journal, or of another fork of this one; and files before the newest
+     * selected segment whose first record is damaged.
+     */
     private final List<Path> rejected = new ArrayList<>();
 
     /** The files that follow the newest selected segment and have a damaged first record. */
@@ -62,8 +66,8 @@ public final class JournalFiles {
     private long committedIndex;
 
     /**
-     * Recognizes a <em>tear</em>: a segment that a repair has {@linkplain #fill filled} lies next
-     * to one from before that repair.
+     * Recognizes a <em>tear</em>: a repair has {@linkplain #fill filled} a gap that spans two
+     * segments, but only one of the two files is the repaired version.
      */
     @FunctionalInterface
     public interface TearCheck {

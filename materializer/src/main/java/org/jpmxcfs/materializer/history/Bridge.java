@@ -16,13 +16,15 @@ import org.jpmxcfs.log.model.Transfer;
 
 /**
  * The substitutes that replace a range of consecutive entries in a damaged journal. There is
- * exactly one substitute for each index of the range. {@link BridgePlanner} explains how they are
- * computed.
+ * exactly one substitute for each index of the range. They restore the tree that the lost entries
+ * had led to by a {@link Transfer}: a beginning, the changed rows, and a commit. {@link
+ * BridgePlanner} explains how they are computed.
  *
- * @param ending the last entries, at least one. Those before them are padding, which changes
- *     nothing and has the same term and time.
- * @param isLoss whether history is lost; false if the bridge only removes the digest of a later
- *     transfer
+ * @param ending the last substitutes, at least one. Earlier indexes get padding: entries that
+ *     change nothing, with the term and time of the first of these substitutes.
+ * @param isLoss false if the bridge stands for an intact entry, so that no history is lost. That
+ *     entry is the commit of a later transfer, whose checksum of the tree no longer matches after
+ *     the repair. Its substitute is the same commit without the checksum.
  */
 public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolean isLoss) {
     /** Stored in journals, where it identifies the transfer of a bridge. */

@@ -31,16 +31,20 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
- * Infers the rows of the tree after a gap, from the entries that follow it.
+ * Infers the file tree at the end of a <em>gap</em>, a range of lost journal entries, from the
+ * entries that follow the gap. The tree has one <em>row</em> of attributes for each <em>node</em>,
+ * that is, for each file or directory.
  *
  * <p>Two trees are known: the one <em>before</em> the gap, and a later one, the <em>anchor</em>. A
  * <em>step</em> is an entry that increments the tree's version. A node is <em>old</em> if it
- * existed at the end of the gap; its inode is then at most the version at that point.
+ * existed at the end of the gap. A node's inode is the version that created it, so the inode of an
+ * old node is at most the version at the end of the gap.
  *
  * <p>For example, the anchor has version 50, and the entries create {@code a.tmp}, write it, rename
  * it to {@code a}, and delete {@code b}. These are four steps, so the gap ended with version 46.
- * The anchor's rows up to that version are exact. {@code b} is old, and so is {@code a} if the tree
- * before the gap has it. The attributes of both are guessed.
+ * Rows of the anchor that last changed at version 46 or earlier were the same at the end of the
+ * gap. {@code b} is old. So is the former {@code a} that the rename has overwritten, if the tree
+ * before the gap has one. The attributes of both are guessed.
  *
  * <p>The journal does not record which entries were refused. Few are, so an entry counts as a step
  * unless there is evidence against it. The result is therefore only a candidate, which a replay
@@ -54,7 +58,10 @@ final class TreeInference {
     /** The version of a row whose attributes are guessed. */
     private static final long GUESSED_VERSION = 0;
 
-    /** A shorter placeholder would not be recognised beside other text. */
+    /**
+     * Lost content is replaced by a placeholder. A shorter one would not be recognised as such
+     * beside other text.
+     */
     private static final int PLACEHOLDER_BYTES_MIN = 2;
 
     private static final int RECENT_REQUESTS_MAX = 4096;
@@ -69,7 +76,7 @@ final class TreeInference {
         /** The last step that changed the node, counted from 1; 0 if there is none. */
         private long lastStep;
 
-        /** The writer after the last step. {@link #mtime} is from the same step. */
+        /** The cluster node that made the last step. {@link #mtime} is from the same step. */
         private int writer;
 
         private long mtime;

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
  * <em>gap</em> line in their place. Lines are lost if the outbox is full, if writing them fails, or
  * if the process ends while they wait.
  *
- * <p>To detect the last case, an empty file exists whenever a line is still waiting although its
- * client has been answered, and from a loss until its gap is written. A process that finds the file
- * at its start writes a gap.
+ * <p>To detect the last case, an empty marker file exists in two situations: while an acknowledged
+ * line is still queued, and between a loss and the writing of its gap line. A process that finds
+ * the file at its start writes a gap line.
  *
  * <p>Any thread may call this class; its counters are guarded by its monitor. A separate thread
  * creates and deletes the file, because no client may wait for the disk. The file therefore follows
@@ -46,7 +46,8 @@ public final class LogLosses {
     private long endedNumber;
 
     /**
-     * The last queued message at the time of the newest drop, or 0. A gap is due once it has ended.
+     * The number of the last message that was queued before the newest drop, or 0. A gap line is
+     * due once that message has left the outbox.
      */
     private long droppedAfter;
 

@@ -27,13 +27,13 @@ import org.slf4j.LoggerFactory;
  * connection was dialled by the peer, because a new one replaces the previous one.
  *
  * <p>A <em>detour</em> is a path to an address that is not in the configuration. This node always
- * dials a detour itself, and only its own connection counts, since an incoming connection does not
- * show that the address is right.
+ * dials a detour itself. An incoming connection does not make a detour count as connected, since it
+ * does not show that the address is right.
  */
 final class PeerPath {
     /**
-     * Both nodes identify a path by its number. That is the number of its link, plus this constant
-     * for a detour.
+     * Both nodes identify a path by its number. That is its link number, which says which of the
+     * peer's configured addresses it belongs to, plus this constant for a detour.
      */
     static final int FIRST_DETOUR = LinkAddress.LINKS_MAX;
 

@@ -10,13 +10,13 @@ import org.jpmxcfs.log.util.StallWatch;
 import org.jpmxcfs.transport.raft.node.BlockingLoop;
 
 /**
- * A Netty event loop whose thread does blocking work itself, and which a second thread, the
- * <em>stand-in</em>, takes over if that work stalls. An append usually takes microseconds, so
- * handing each one to another thread and back would cost more than the append.
+ * A Netty event loop whose <em>primary</em> thread does blocking work itself. If that work stalls,
+ * a second thread, the <em>stand-in</em>, takes over the loop. An append usually takes
+ * microseconds, so handing each one to another thread and back would cost more than the append.
  *
- * <p>The loop's thread gives up its ownership before the work. If the {@link StallWatch} reports
- * the work as stalled, the watching thread becomes the owner, and serves sockets and tasks until
- * the work has ended. The loop's thread then waits until the stand-in has handed the loop back.
+ * <p>The primary thread gives up its ownership before the work. If the {@link StallWatch} reports
+ * the work as stalled, the stand-in becomes the owner, and serves sockets and tasks until the work
+ * has ended. The primary thread then waits until the stand-in has handed the loop back.
  *
  * <p>At most one of the two threads owns the loop at a time, and ownership changes only between two
  * tasks, or at the blocking call that ends a task. Channels and tasks therefore never run

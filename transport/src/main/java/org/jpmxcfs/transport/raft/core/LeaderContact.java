@@ -7,8 +7,9 @@ import java.util.Map;
 
 /**
  * Tracks when this replica's state was last known to be current, and derives the quorum lease from
- * that time. The other members may have continued without this replica since then, so its quorum
- * ends {@link RaftSettings#LEASE_NANOS} later.
+ * that time. The lease is the period in which this replica may assume that it belongs to a working
+ * majority. It ends {@link RaftSettings#LEASE_NANOS} after that time, because the other members may
+ * have continued without this replica.
  *
  * <p>A <em>contact</em> says that a certain index was committed at a certain time. A follower gets
  * one with a message from the leader, and a leader gets one from the replies of a majority. A

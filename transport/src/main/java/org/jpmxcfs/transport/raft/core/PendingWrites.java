@@ -6,14 +6,15 @@ import org.jpmxcfs.log.util.Invariants;
 
 /**
  * Tracks the writes that a replica has asked its disk to store, and that the disk has not finished
- * yet. It holds only counts; the data is in the {@link Step}s.
+ * yet. It holds only counts. The data is in the {@link Step}s, each of which is the replica's
+ * answer to one input.
  *
  * <p>The replica keeps running while the disk works, and needs these counts for three decisions.
- * The number of pending entries tells {@link Log} up to which index the journal is stored. A
- * pending ballot keeps a vote from counting before it is on disk. The pending bytes limit how much
- * more data the replica accepts.
+ * The number of pending entries tells {@link Log} up to which index the journal is stored. A vote
+ * does not count while its <em>ballot</em> (Raft's {@code currentTerm} and {@code votedFor}) is
+ * pending. The pending bytes limit how much more data the replica accepts.
  *
- * <p>The disk finishes steps in the order in which they ended. So this class keeps running totals
+ * <p>The disk stores the writes in the order of their steps. So this class keeps running totals
  * since the replica's start, and records them at the end of each step that has writes. What is
  * pending is always the difference between the running totals and those of the last stored step.
  * The totals never decrease: an entry that is truncated from the log stays pending until the step
