@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -25,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
+import org.jpmxcfs.fuse.backup.ArchiveReader;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -487,22 +486,94 @@ class NodeCommandTest {
         requireSuccess(run("node", "show", link.toString(), "--root=" + old));
     }
 
+    /** Encrypted by a script in three forms, zeros after a crash, and a tar archive with a key. */
     @ParameterizedTest
-    @ValueSource(strings = {"-----BEGIN PRIVATE KEY-----", "0\u0082 a key in DER", "x"})
-    void shouldReplaceNoFileOfAnotherFormat(String text) throws Exception {
+    @ValueSource(
+            strings = {
+                "Salted__\377x",
+                "-----BEGIN PGP MESSAGE-----\n",
+                "0\3\6\1x",
+                "\0\0\0\0",
+                "priv/authkey.key\0\0\n-----BEGIN PRIVATE KEY-----\n"
+            })
+    void shouldReplaceWhatAScriptHasLeftEvenInAnIncludedDirectory(String left) throws Exception {
         // given
         change(old, GUEST, "memory: 1024");
-        Files.writeString(archive, text, StandardCharsets.ISO_8859_1);
-        Path compressed = dir.resolve("other.gz");
-        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(compressed))) {
-            Files.copy(archive, out);
-        }
+        Path file = Files.createDirectory(old.resolve("root")).resolve("node1.cms");
+        Files.writeString(file, left, StandardCharsets.ISO_8859_1);
 
-        // when / then
-        for (Path file : List.of(archive, compressed, data(old).database())) {
-            byte[] before = Files.readAllBytes(file);
-            requireRefusal("is not a backup", backUpWith(file.toString(), "--unencrypted"));
-            assertArrayEquals(before, Files.readAllBytes(file));
+        // when
+        CommandRun run = backUpWith(file.toString(), "--unencrypted", "--include=/root");
+
+        // then
+        assertEquals("", requireSuccess(run).err());
+        assertTrue(ArchiveReader.isArchive(file));
+        assertEquals(List.of(), filesKeptBeside(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-----BEGIN OPENSSH PRIVATE KEY-----\n",
+                "subject=CN = backup\n-----BEGIN CERTIFICATE-----\n",
+                "0\3\2\1\0",
+                "0\202\0\0020\0"
+            })
+    void shouldReplaceNoKeyOrCertificate(String text) throws Exception {
+        change(old, GUEST, "memory: 1024");
+        Files.writeString(archive, text, StandardCharsets.ISO_8859_1);
+
+        requireUnchanged(archive, "is a private key or a certificate", "--unencrypted");
+    }
+
+    @Test
+    void shouldReplaceNeitherItsInputNorTheDataOfTheNode() throws Exception {
+        change(old, GUEST, "memory: 1024");
+        String read = "is a file that this command reads";
+
+        requireUnchanged(passphrase, read, "--passphrase-file=" + passphrase);
+        requireUnchanged(old.resolve("etc/hosts"), read, "--unencrypted");
+        requireUnchanged(data(old).database(), "is part of a node's data", "--unencrypted");
+    }
+
+    private void requireUnchanged(Path file, String reason, String option) throws IOException {
+        byte[] before = Files.readAllBytes(file);
+        requireRefusal(reason, backUpWith(file.toString(), option));
+        assertArrayEquals(before, Files.readAllBytes(file));
+    }
+
+    @Test
+    void shouldKeepTheFirstBackupThatANodeWithoutGuestsReplaces() throws Exception {
+        // given
+        change(old, GUEST, "memory: 1024");
+        backUp();
+        byte[] only = Files.readAllBytes(archive);
+        change(fresh, "cluster-id", "a".repeat(20));
+
+        // when
+        CommandRun first = requireSuccess(backUpOf(fresh, archive.toString(), "--unencrypted"));
+        CommandRun second = requireSuccess(backUpOf(fresh, archive.toString(), "--unencrypted"));
+
+        // then
+        List<Path> kept = filesKeptBeside(archive);
+        assertEquals(1, kept.size(), kept::toString);
+        assertArrayEquals(only, Files.readAllBytes(kept.get(0)));
+        assertTrue(first.err().contains("node restore " + kept.get(0)), first::toString);
+        assertEquals("", second.err());
+
+        // when the tree is new, and then the machine
+        change(fresh, "cluster-id", "b".repeat(20));
+        requireSuccess(backUpOf(fresh, archive.toString(), "--unencrypted"));
+        write(fresh, "etc/machine-id", "0123\n");
+        requireSuccess(backUpOf(fresh, archive.toString(), "--unencrypted"));
+
+        // then
+        assertEquals(3, filesKeptBeside(archive).size());
+    }
+
+    private static List<Path> filesKeptBeside(Path file) throws IOException {
+        try (Stream<Path> all = Files.list(file.getParent())) {
+            return all.filter(other -> other.toString().startsWith(file + ".")).toList();
         }
     }
 

@@ -71,6 +71,19 @@ public record DataDirectory(Path path) {
         return Optional.empty();
     }
 
+    /** Whether an existing file is part of the node's tree, history, identity or locks. */
+    public boolean holds(Path file) throws IOException {
+        Path real = file.toRealPath();
+        List<Path> parts = new ArrayList<>(treeFiles());
+        parts.addAll(List.of(node(), cluster(), lockFile(), ownLockFile(), holder()));
+        for (Path part : parts) {
+            if (Files.exists(part) && real.startsWith(part.toRealPath())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean hasTree() {
         return Stream.of(database(), journal(), cluster()).anyMatch(Files::exists);
     }

@@ -61,6 +61,12 @@ public record ArchiveWriter(CmsWriter encryption, SecretKey ownKey) {
      * then, and only its owner can read it. After a failure the target is as it was.
      */
     public void write(Manifest manifest, Path content, Path target) throws IOException {
+        write(manifest, content, target, Optional.empty());
+    }
+
+    /** Like {@link #write(Manifest, Path, Path)}, but the former target may get another name. */
+    public void write(Manifest manifest, Path content, Path target, Optional<Path> keptName)
+            throws IOException {
         try (PrivateDirectory directory = PrivateDirectory.beside(target)) {
             Path unfinished = directory.path().resolve("archive");
             Files.createFile(unfinished, FileTree.OWNER_FILE);
@@ -75,6 +81,9 @@ public record ArchiveWriter(CmsWriter encryption, SecretKey ownKey) {
                             ArchiveReader.buffered(Files.newInputStream(unfinished)),
                             Optional.ofNullable(ownKey).map(CmsReader::withKey))) {
                 written.check();
+            }
+            if (keptName.isPresent()) {
+                DurableFiles.move(target, keptName.get());
             }
             DurableFiles.move(unfinished, target);
         }

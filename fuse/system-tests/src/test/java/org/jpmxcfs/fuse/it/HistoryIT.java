@@ -175,6 +175,19 @@ class HistoryIT {
     }
 
     @Test
+    void shouldReplaceABackupOnATerminalWithoutAQuestion() throws Exception {
+        Path file = Files.writeString(daemon.beside("node.tar.gz"), "of yesterday");
+        String line =
+                "%s node backup --unencrypted %s --data-dir=%s"
+                        .formatted(Daemon.launcher(), file, daemon.data());
+
+        TypedCommand typed = TypedCommand.of(BASH, line, "n");
+
+        assertFalse(typed.hasAsked(), typed::shown);
+        assertEquals(0, typed.status(), typed::shown);
+    }
+
+    @Test
     void shouldListVersionsAndAskBeforeARedactionInAShellThatWasUpgraded() throws Exception {
         // given
         Path file = Files.writeString(daemon.mount("pasted"), "made-up password\n");

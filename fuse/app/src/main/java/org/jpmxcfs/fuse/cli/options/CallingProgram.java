@@ -45,16 +45,13 @@ final class CallingProgram {
 
     /** Judges ancestors, the parent first. */
     static boolean isScript(List<Ancestor> ancestors) {
-        return nearest(ancestors) == Kind.SCRIPT;
-    }
-
-    static boolean isInteractiveShell() {
-        return isInteractiveShell(ancestors());
-    }
-
-    /** Whether there is evidence of a person. Below wrappers alone, there is none. */
-    static boolean isInteractiveShell(List<Ancestor> ancestors) {
-        return nearest(ancestors) == Kind.PERSON;
+        Kind nearest =
+                ancestors.stream()
+                        .map(CallingProgram::kindOf)
+                        .filter(kind -> kind != Kind.WRAPPER)
+                        .findFirst()
+                        .orElse(Kind.PERSON);
+        return nearest == Kind.SCRIPT;
     }
 
     private static List<Ancestor> ancestors() {
@@ -64,14 +61,6 @@ final class CallingProgram {
                         child -> child.flatMap(ProcessHandle::parent))
                 .flatMap(process -> process.flatMap(CallingProgram::read).stream())
                 .toList();
-    }
-
-    private static Kind nearest(List<Ancestor> ancestors) {
-        return ancestors.stream()
-                .map(CallingProgram::kindOf)
-                .filter(kind -> kind != Kind.WRAPPER)
-                .findFirst()
-                .orElse(Kind.WRAPPER);
     }
 
     private static Kind kindOf(Ancestor process) {

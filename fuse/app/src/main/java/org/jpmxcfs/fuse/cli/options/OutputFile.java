@@ -14,8 +14,8 @@ import org.jpmxcfs.materializer.sqlite.Backups;
 /**
  * Checks the path to which a command writes its result.
  *
- * <p>A command replaces only a regular file that is empty or has the format of its result. A
- * symbolic link to such a file is replaced itself, and that file stays.
+ * <p>A command replaces only a regular file. A symbolic link to such a file is replaced itself, and
+ * that file stays.
  */
 public final class OutputFile {
     private OutputFile() {}
@@ -27,11 +27,22 @@ public final class OutputFile {
     }
 
     /**
-     * The absolute path of a file that may be written.
+     * The absolute path of a file that may be written: a new one, an empty one, or one of a format.
      *
      * @param noun what the command writes, such as "backup"
      */
     public static Path of(Path given, String noun, Format format) throws IOException {
+        Path file = ofAnyContent(given, noun);
+        if (Files.exists(file) && Files.size(file) > 0 && !format.matches(file)) {
+            throw new UserException(
+                    "%s exists and is not a %s; name another file, or move it away"
+                            .formatted(file, noun));
+        }
+        return file;
+    }
+
+    /** Like {@link #of}, for a command that judges the present content itself. */
+    public static Path ofAnyContent(Path given, String noun) throws IOException {
         Path file = outside(given);
         if (Files.isDirectory(file)) {
             throw new UserException(file + " is a directory; name a file in it");
@@ -48,11 +59,6 @@ public final class OutputFile {
         if (!Files.isRegularFile(file) || isDescriptor(file)) {
             throw new UserException(
                     "%s is a device or a stream, and the %s would replace it; name a regular file ('node backup' and 'cluster invite' take - for standard output)"
-                            .formatted(file, noun));
-        }
-        if (Files.size(file) > 0 && !format.matches(file)) {
-            throw new UserException(
-                    "%s exists and is not a %s; name another file, or move it away"
                             .formatted(file, noun));
         }
         return file;

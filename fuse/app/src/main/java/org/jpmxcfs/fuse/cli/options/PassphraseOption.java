@@ -21,8 +21,8 @@ public final class PassphraseOption {
                             + "; without it, you are asked).")
     private Path file;
 
-    public boolean hasFile() {
-        return file != null;
+    public Optional<Path> file() {
+        return Optional.ofNullable(file);
     }
 
     /** The passphrase of the file, otherwise that of the environment. */

@@ -53,16 +53,6 @@ public final class YesOption {
         return !isGiven && Terminal.isAt(Terminal.INPUT) && !CallingProgram.isScript();
     }
 
-    /**
-     * Asks only below an interactive shell. This is for a command that has no {@code --yes}, and
-     * that a remote script may run on a terminal, as {@code ssh -tt} does.
-     */
-    public static void askIfInteractive(String question) throws UserException {
-        if (Terminal.isAt(Terminal.INPUT) && CallingProgram.isInteractiveShell()) {
-            prompt(question);
-        }
-    }
-
     /** Writes to the terminal of standard input, since the output may go into a pipe. */
     private static void prompt(String question) throws UserException {
         String answer;

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.cli.options;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.options.CallingProgram.Ancestor;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each case lists the ancestors of a command, the parent first. */
@@ -44,16 +42,6 @@ class CallingProgramTest {
             })
     void shouldRecognizeAScriptAlsoBehindAWrapper(String ancestors) {
         assertTrue(CallingProgram.isScript(parse(ancestors)));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "sudo jpmxcfs < bash < sshd, true",
-        "bash -c jpmxcfs < sshd < systemd, false",
-        "bash nightly.sh < bash, false"
-    })
-    void shouldSeeAnInteractiveShellOnlyWithEvidenceOfIt(String ancestors, boolean isExpected) {
-        assertEquals(isExpected, CallingProgram.isInteractiveShell(parse(ancestors)));
     }
 
     private static List<Ancestor> parse(String ancestors) {

@@ -13,10 +13,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jpmxcfs.fuse.backup.ArchiveReader;
 import org.jpmxcfs.fuse.backup.ArchiveRotation;
 import org.jpmxcfs.fuse.backup.ArchiveWriter;
 import org.jpmxcfs.fuse.backup.BackupRecord;
+import org.jpmxcfs.fuse.backup.BackupTarget;
 import org.jpmxcfs.fuse.backup.Manifest;
 import org.jpmxcfs.fuse.backup.NodeFiles;
 import org.jpmxcfs.fuse.backup.PrivateDirectory;
@@ -29,12 +29,12 @@ import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cli.options.PassphraseOption;
-import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.pki.Pem;
 import org.jpmxcfs.transport.pki.PkiException;
@@ -62,7 +62,7 @@ final class NodeBackupCommand extends PrintingCommand {
     @Parameters(
             paramLabel = "FILE|-",
             arity = "0..1",
-            description = "The backup, or - for standard output; an earlier backup is replaced.")
+            description = "The backup, or - for standard output; an existing file is replaced.")
     private Path file;
 
     @Option(
@@ -168,7 +168,11 @@ final class NodeBackupCommand extends PrintingCommand {
                     rotation == null
                             ? (isKept() ? file : streamed.path().resolve("archive"))
                             : rotation.next(now, writer.encryption() != null);
-            writer.write(manifest, content.path(), archive);
+            if (isKept()) {
+                writeFile(writer, manifest, content.path(), data);
+            } else {
+                writer.write(manifest, content.path(), archive);
+            }
             send(archive);
             String shared = null;
             if (rotation != null) {
@@ -197,12 +201,25 @@ final class NodeBackupCommand extends PrintingCommand {
         }
         if (isKept()) {
             MountPoints.requireMounted(file.toAbsolutePath().normalize(), root.resolve(FSTAB));
-            file = OutputFile.of(file, "backup", ArchiveReader::isArchive);
-            if (Files.exists(file) && Files.size(file) > 0) {
-                // On a new machine, 'node backup FILE' is one word away from 'node restore FILE'.
-                YesOption.askIfInteractive("Replace the backup " + file + "?");
-            }
+            file = OutputFile.ofAnyContent(file, "backup");
         }
+    }
+
+    private void writeFile(
+            ArchiveWriter writer, Manifest manifest, Path content, DataDirectory data)
+            throws IOException {
+        List<Path> named = new ArrayList<>(certificates);
+        named.addAll(included);
+        passphrase.file().ifPresent(named::add);
+        BackupTarget target = new BackupTarget(file, root);
+        target.requireReplaceable(data, manifest, named);
+        Optional<Path> keptName = target.keptName(manifest, content);
+        writer.write(manifest, content, file, keptName);
+        keptName.ifPresent(
+                kept ->
+                        err.printf(
+                                "this node has no guests, so the former %s is kept as %s; if you meant to restore it, run 'jpmxcfs node restore %s'%n",
+                                file, kept, ShellWord.of(kept)));
     }
 
     private boolean isKept() {
@@ -216,7 +233,7 @@ final class NodeBackupCommand extends PrintingCommand {
     private ArchiveWriter writer() throws IOException {
         Optional<char[]> given = passphrase.given();
         if (isPlain) {
-            if (!certificates.isEmpty() || passphrase.hasFile()) {
+            if (!certificates.isEmpty() || passphrase.file().isPresent()) {
                 throw misuse(
                         "--unencrypted: leave out --cert and --passphrase-file, or this option");
             }
