@@ -11,12 +11,15 @@ import org.jpmxcfs.fuse.cluster.rename.NodeRename;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.files.GuestIds;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
 import org.jpmxcfs.fuse.proxmox.ObservedFiles;
 import org.jpmxcfs.fuse.proxmox.RunningGuests;
 import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /** Collects what the verdict on a node rests on: its status, its files and its machine. */
 public final class HealthCheck {
@@ -36,6 +39,7 @@ public final class HealthCheck {
         if (!addUnfinished(report, data) && isOfSystem) {
             addUnknownGuests(report, tree);
         }
+        status.order().inCluster().ifPresent(cluster -> addSeparatedNodes(report, cluster, tree));
         if (isOfSystem) {
             ProxmoxRelease.hint().ifPresent(hint -> report.add(Level.OK, hint));
             addObservedFiles(report);
@@ -67,6 +71,22 @@ public final class HealthCheck {
             }
         } catch (IOException unreadable) {
             // This user may not see the processes or the tree, or a guest has just ended.
+        }
+    }
+
+    /** With Raft such a node has no vote, and so is only worth a remark. */
+    private static void addSeparatedNodes(
+            HealthReport report, OrderStatus.Cluster cluster, SharedFiles tree) {
+        try {
+            byte[] conf = tree.readIfFile(CorosyncConf.PATH).orElse(new byte[0]);
+            for (String node : CorosyncConf.separatedNodesIn(conf)) {
+                report.add(
+                        cluster.isCorosync() ? Level.WARNING : Level.OK,
+                        "corosync.conf still lists the separated node %s: run 'jpmxcfs node remove %1$s'"
+                                .formatted(Printable.line(node)));
+            }
+        } catch (IOException unreadable) {
+            // This user may not read the tree.
         }
     }
 

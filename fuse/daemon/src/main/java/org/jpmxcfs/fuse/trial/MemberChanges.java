@@ -64,6 +64,11 @@ final class MemberChanges {
     private static CorosyncConf withMembersOf(CorosyncConf present, CorosyncConf saved)
             throws CorosyncException {
         CorosyncConf next = saved;
+        for (String separated : saved.separatedNodes()) {
+            if (!present.separatedNodes().contains(separated)) {
+                next = next.withoutNode(separated);
+            }
+        }
         for (Member member : saved.members()) {
             Optional<String> name = present.member(member.id()).map(Member::name);
             if (name.isEmpty()) {

@@ -328,6 +328,21 @@ class TrialsTest {
     }
 
     @Test
+    void shouldNotBringBackTheSectionOfASeparatedNode() throws IOException {
+        CorosyncConf saved =
+                CorosyncConf.fresh("home", member(1, "a"))
+                        .withNode(member(2, "b"))
+                        .withSeparated("b");
+        files.replace("corosync.conf", saved.toBytes());
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        files.replace("corosync.conf", saved.withoutNode("b").toBytes());
+
+        trials.undo().orElseThrow();
+
+        assertFalse(text("corosync.conf").contains("name: b"));
+    }
+
+    @Test
     void shouldRestoreMembersOnlyIfCorosyncHasGoneBackToThem() throws IOException {
         // given
         CorosyncConf saved = CorosyncConf.fresh("home", member(1, "a"));

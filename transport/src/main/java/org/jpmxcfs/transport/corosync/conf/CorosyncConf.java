@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -183,20 +182,34 @@ public final class CorosyncConf {
         return Section.last(List.of(node), key).value();
     }
 
-    private Optional<Section> separated(Predicate<Section> matches) throws CorosyncException {
-        return file.only(NODE_LIST).all(NODE).stream()
+    private static List<Section> separatedSections(Section file) {
+        return file.all(NODE_LIST).stream()
+                .flatMap(list -> list.all(NODE).stream())
                 .filter(CorosyncConf::isSeparated)
-                .filter(matches)
-                .findFirst();
+                .toList();
     }
 
-    private Optional<Section> separatedAs(String name) throws CorosyncException {
-        return separated(node -> valueOf(node, "name").equals(name));
+    private static List<String> separatedNames(Section file) {
+        return separatedSections(file).stream().map(node -> valueOf(node, "name")).toList();
+    }
+
+    /** The names of the separated nodes that still have a section. Corosync would count them. */
+    public List<String> separatedNodes() {
+        return separatedNames(file);
+    }
+
+    /** The same for a file that {@link #parse} may refuse; none if its syntax is wrong. */
+    public static List<String> separatedNodesIn(byte[] content) {
+        try {
+            return separatedNames(Section.read(content));
+        } catch (CorosyncException malformed) {
+            return List.of();
+        }
     }
 
     /** Whether the file has a section of a member with this name, or of a separated node. */
     public boolean lists(String name) throws CorosyncException {
-        return member(name).isPresent() || separatedAs(name).isPresent();
+        return member(name).isPresent() || separatedNodes().contains(name);
     }
 
     /** The kind of the member that a section describes; null if it is of something else. */
@@ -398,17 +411,8 @@ public final class CorosyncConf {
         return Long.parseLong(version.value());
     }
 
-    /**
-     * The next version of the file, with one more member at the end. It replaces a separated node
-     * with the same name, id or address, which other readers would take for a duplicate.
-     */
+    /** The next version of the file, with one more member at the end. */
     public CorosyncConf withNode(Member node) throws CorosyncException {
-        Optional<Section> replaced = separated(former -> collides(former, node));
-        if (replaced.isPresent()) {
-            List<String> rest = new ArrayList<>(lines);
-            rest.subList(replaced.get().firstLine() - 1, replaced.get().lastLine()).clear();
-            return new CorosyncConf(rest).withNode(node);
-        }
         List<String> edited = nextVersion();
         int firstLink = links.numbers().get(0);
         if (node.kind() == Kind.NODE) {
@@ -424,18 +428,39 @@ public final class CorosyncConf {
             Section before = own.isEmpty() ? file.only(NODE_LIST) : own.get(own.size() - 1);
             edited.addAll(before.lastLine(), added);
         }
-        return new CorosyncConf(edited);
+        return new CorosyncConf(edited).withoutConflicts();
     }
 
-    private boolean collides(Section former, Member node) {
-        return valueOf(former, "name").equals(node.name())
-                || valueOf(former, "nodeid").equals(Integer.toUnsignedString(node.id()))
-                || valueOf(former, addressKey(links.numbers().get(0))).equals(node.address());
+    /** This version, without the separated nodes for which Corosync would reject it. */
+    private CorosyncConf withoutConflicts() throws CorosyncException {
+        List<String> rest = new ArrayList<>(lines);
+        List<Section> separated = separatedSections(file);
+        for (int i = separated.size() - 1; i >= 0; i--) { // backwards, so line numbers stay valid
+            Section former = separated.get(i);
+            if (conflicts(former)) {
+                rest.subList(former.firstLine() - 1, former.lastLine()).clear();
+            }
+        }
+        return rest.size() == lines.size() ? this : new CorosyncConf(rest);
+    }
+
+    /** Whether a separated node has other links, or the name, id or address of a member. */
+    private boolean conflicts(Section former) throws CorosyncException {
+        SortedMap<Integer, Setting> addresses = addressesOf(former);
+        if (!List.copyOf(addresses.keySet()).equals(links.numbers())) {
+            return true;
+        }
+        Set<String> hosts =
+                addresses.values().stream().map(Setting::value).collect(Collectors.toSet());
+        return member(valueOf(former, "name")).isPresent()
+                || member((int) Section.last(List.of(former), "nodeid").number()).isPresent()
+                || links.all().stream().anyMatch(used -> hosts.contains(used.host()));
     }
 
     /**
      * The next version of the file, in which a node is no member but keeps its section, because
-     * {@code pvecm delnode} fails without one. Older versions take it for a member.
+     * {@code pvecm delnode} fails without one. Older versions take it for a member. A later edit
+     * drops the section if Corosync would otherwise reject the file.
      */
     public CorosyncConf withSeparated(String name) throws CorosyncException {
         Section node = node(name);
@@ -447,8 +472,8 @@ public final class CorosyncConf {
 
     /** The next version of the file, without one member or separated node. */
     public CorosyncConf withoutNode(String name) throws CorosyncException {
-        Optional<Section> former = member(name).isPresent() ? Optional.empty() : separatedAs(name);
-        Section node = former.isPresent() ? former.get() : node(name);
+        int former = member(name).isPresent() ? -1 : separatedNodes().indexOf(name);
+        Section node = former < 0 ? node(name) : separatedSections(file).get(former);
         int before = node.firstLine() - 1;
         int last = node.lastLine();
         for (Section own : file.all(OWN)) {
@@ -467,7 +492,7 @@ public final class CorosyncConf {
     public CorosyncConf withName(String name, String next) throws CorosyncException {
         List<String> edited = nextVersion();
         replace(edited, node(name).require("name"), next);
-        return new CorosyncConf(edited);
+        return new CorosyncConf(edited).withoutConflicts();
     }
 
     /**
@@ -564,7 +589,7 @@ public final class CorosyncConf {
                 }
             }
         }
-        return ofEdited(edited);
+        return ofEdited(edited).withoutConflicts();
     }
 
     private static CorosyncConf ofEdited(List<String> edited) throws CorosyncException {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jpmxcfs.log.TestSeed;
@@ -290,6 +291,29 @@ class CorosyncConfTest {
             assertEquals(2, ConfiguredCluster.read(joined.toBytes()).nodes().size());
             assertEquals(conf.configVersion() + 1, joined.configVersion());
         }
+    }
+
+    @Test
+    void shouldDropSeparatedNodesOnlyIfCorosyncWouldRejectTheFile() throws Exception {
+        // given
+        CorosyncConf conf =
+                CorosyncConf.fresh("home", NODE1)
+                        .withNode(new Member(2, "b", "10.0.0.2", 5410, true))
+                        .withNode(new Member(3, "c", "10.0.0.3", 5410, true))
+                        .withSeparated("b")
+                        .withSeparated("c");
+
+        // then
+        assertEquals(List.of("b", "c"), withAddress(conf, 0, "10.0.0.9").separatedNodes());
+        assertEquals(List.of("c"), conf.withoutNode("b").separatedNodes());
+        assertEquals(List.of("c"), conf.withName("node1", "b").separatedNodes());
+        assertEquals(List.of("b"), withAddress(conf, 0, "10.0.0.3").separatedNodes());
+        assertEquals(List.of(), withAddress(conf, 1, "10.1.0.1").separatedNodes());
+    }
+
+    private static CorosyncConf withAddress(CorosyncConf conf, int link, String address)
+            throws CorosyncException {
+        return conf.withAddresses(Map.of("node1", Map.of(link, address)));
     }
 
     @Test

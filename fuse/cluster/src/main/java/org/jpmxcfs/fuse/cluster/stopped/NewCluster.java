@@ -110,6 +110,9 @@ public final class NewCluster {
                         conf = conf.withoutNode(member.name());
                     }
                 }
+                for (String separated : conf.separatedNodes()) {
+                    conf = conf.withoutNode(separated);
+                }
                 return conf;
             }
         } catch (CorosyncException unusable) {

@@ -96,6 +96,22 @@ class MemberRemovalTest {
     }
 
     @Test
+    void shouldLeaveNoSeparatedNodeInARecoveredCluster() throws IOException {
+        growTo(3, "none");
+        file.change(conf -> conf.withSeparated("node3"));
+
+        NewCluster.inTree(
+                node.files(),
+                new ClusterAuthority(node.files()),
+                "home",
+                member(1),
+                List.of(),
+                true);
+
+        assertFalse(file.read().lists("node3"));
+    }
+
+    @Test
     void shouldNotCountAVoterWhoseOwnRemovalIsPending() throws IOException {
         growTo(4, "node4");
         leaderFollowsFile = false;

@@ -336,6 +336,8 @@ class UndoTest {
         assertContains(named, bench.refusal(bench.byHand(files -> files.move("copy", path))));
         String two = conf.formatted(node.formatted(1, 9) + node.formatted(2, 2));
         assertTrue(bench.refusal(bench.save(path, two)).endsWith(bare));
+        String separated = two.replace("name: n2", "name: n2\n    jpmxcfs_separated: 1");
+        assertTrue(bench.refusal(bench.save(path, separated)).endsWith(bare));
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.switchover.NodeReadiness;
 import org.jpmxcfs.fuse.cluster.switchover.Switchover;
 import org.jpmxcfs.fuse.cluster.switchover.SwitchoverFiles;
@@ -38,6 +39,7 @@ import org.jpmxcfs.fuse.status.OrderStatus.Mode;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.Prerequisites;
+import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -155,6 +157,47 @@ class SwitchoverIT {
                 }
             }
         }
+    }
+
+    @Test
+    @Order(2)
+    void shouldNotLetCorosyncCountASeparatedNode() throws IOException {
+        // given a Corosync that has read the section of a separated node
+        use(OWN_ENGINE);
+        Member former = new Member(COUNT + 1, "former", unusedAddress(), 5410, true);
+        MembershipFile file = new MembershipFile(new MountedFiles(cluster.node(1).path("")));
+        file.change(conf -> conf.withNode(former).withSeparated("former"));
+        for (CorosyncNode node : cluster.nodes()) {
+            Until.holds(
+                    "the machine has the file",
+                    () -> Files.readString(node.corosync().config()).contains("former"));
+        }
+        runOnFirstHost("corosync-cfgtool", "-R").requireSuccess();
+        Until.holds("Corosync counts it", () -> expectedVotes() == COUNT + 1);
+        String health = InProcess.run("health", "--mount=" + cluster.node(1).path("")).out();
+        assertTrue(health.contains("still lists the separated node former"), health);
+
+        // when
+        use(COROSYNC);
+
+        // then
+        assertFalse(file.read().lists("former"));
+        Until.holds("Corosync counts only the members", () -> expectedVotes() == COUNT);
+    }
+
+    private static String unusedAddress() {
+        return cluster.lan().host(1).address().replaceFirst("\\d+$", "200");
+    }
+
+    private static CommandRun runOnFirstHost(String... words) {
+        List<String> command = new ArrayList<>(cluster.lan().host(1).entering());
+        command.addAll(List.of(words));
+        return CommandRun.of(CommandRun.LIMIT, command);
+    }
+
+    private static int expectedVotes() {
+        String status = runOnFirstHost("corosync-quorumtool", "-s").out();
+        return Integer.parseInt(status.replaceFirst("(?s).*Expected votes: +(\\d+).*", "$1"));
     }
 
     @TestFactory

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -110,16 +111,15 @@ final class SwitchEngineCommand extends PrintingCommand {
     protected void run() throws IOException {
         LiveMount mount = LiveMount.served(mountPoint.path());
         requireWhole(mount);
-        List<String> others = membersWithoutMount(mount);
+        MembershipFile membership = new MembershipFile(mount.files());
+        Map<String, String> others = removedFirst(mount, membership.read());
         Plan plan;
         try (Interruption interruption = new Interruption()) {
             plan = decide(mount, interruption, dryRun || !others.isEmpty());
             if (plan.ready && !dryRun && !others.isEmpty()) {
-                for (String other : others) {
-                    new MembershipFile(mount.files()).remove(other);
-                    err.println(
-                            other
-                                    + " is removed first, because Corosync supports no witness or standby");
+                for (Map.Entry<String, String> other : others.entrySet()) {
+                    membership.remove(other.getKey());
+                    err.println(other.getKey() + " is removed first, because " + other.getValue());
                 }
                 Polling.await(
                         GONE_WITHIN,
@@ -202,6 +202,20 @@ final class SwitchEngineCommand extends PrintingCommand {
 
     private static String word(Engine engine) {
         return engine.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Those in corosync.conf that must not be there with the next engine, each with the reason. */
+    private Map<String, String> removedFirst(LiveMount mount, CorosyncConf conf) {
+        Map<String, String> reasons = new LinkedHashMap<>();
+        for (String member : membersWithoutMount(mount)) {
+            reasons.put(member, "Corosync supports no witness or standby");
+        }
+        if (target == Engine.COROSYNC) {
+            for (String node : conf.separatedNodes()) {
+                reasons.put(node, "it was separated, and Corosync would count its vote");
+            }
+        }
+        return reasons;
     }
 
     private static List<String> membersWithoutMount(LiveMount mount) {

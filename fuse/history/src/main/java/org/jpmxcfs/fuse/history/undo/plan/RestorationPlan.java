@@ -406,7 +406,13 @@ public final class RestorationPlan {
      * none.
      */
     public static boolean haveOtherMembers(Optional<byte[]> present, Optional<byte[]> other) {
-        return !members(present).isEmpty() && !members(present).equals(members(other));
+        return !members(present).isEmpty()
+                && !(members(present).equals(members(other))
+                        && separated(present).equals(separated(other)));
+    }
+
+    private static List<String> separated(Optional<byte[]> conf) {
+        return conf.map(CorosyncConf::separatedNodesIn).orElse(List.of());
     }
 
     /** Whether corosync.conf keeps its nodes, and is neither removed nor emptied. */
@@ -416,8 +422,8 @@ public final class RestorationPlan {
                 .allMatch(
                         it ->
                                 !members(it.wanted()).isEmpty()
-                                        && memberNames(it.wanted())
-                                                .equals(memberNames(it.present)));
+                                        && memberNames(it.wanted()).equals(memberNames(it.present))
+                                        && separated(it.wanted()).equals(separated(it.present)));
     }
 
     static List<String> memberNames(Optional<byte[]> conf) {
