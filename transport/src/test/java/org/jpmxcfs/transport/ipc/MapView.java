@@ -18,7 +18,7 @@ public final class MapView implements ClusterView {
     private volatile Callable<Void> beforeGuestConfig = () -> null;
 
     /** This node is behind: it does this when a reader waits for it. */
-    void catchesUpBy(Runnable change) {
+    public void catchesUpBy(Runnable change) {
         catchUp = change;
     }
 

@@ -17,6 +17,7 @@ import org.jpmxcfs.transport.ipc.IpcErrno;
 import org.jpmxcfs.transport.ipc.IpcResponse;
 import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.RequestReader;
+import org.jpmxcfs.transport.ipc.RunningProcess;
 import org.jpmxcfs.transport.libc.Native;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,14 +135,23 @@ final class QbConnections {
         trouble = Optional.empty();
     }
 
-    /** libqb reports a failure to create the buffers only by omitting {@link #onCreated}. */
+    /**
+     * libqb reports a failure to create the buffers only by omitting {@link #onCreated}. It also
+     * omits that call for a client that was killed while it connected.
+     */
     private void onDestroyed(long connection) {
-        clients.remove(connection);
+        Connected ended = clients.remove(connection);
         chunks.discard(connection);
-        if (!established.remove(connection) && connection != rejected) {
+        if (!established.remove(connection) && connection != rejected && !hasExited(ended)) {
             report(NO_BUFFERS, NO_BUFFERS);
         }
         rejected = 0;
+    }
+
+    /** False if the process is unknown, such as one in another PID namespace. */
+    private static boolean hasExited(Connected connected) {
+        int pid = connected == null ? 0 : connected.client().pid();
+        return pid != 0 && !RunningProcess.isThere(pid);
     }
 
     private void report(Object source, String text) {

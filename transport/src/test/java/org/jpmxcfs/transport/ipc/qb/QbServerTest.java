@@ -10,6 +10,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -401,6 +402,43 @@ class QbServerTest {
             }
         }
         return null;
+    }
+
+    @Test
+    void shouldNotBlameSharedMemoryForAClientThatEndsWhileItConnects() throws Exception {
+        // given a server that is busy until such a client has come and gone
+        FutureTask<Process> ending = new FutureTask<>(this::startClientThatEnds);
+        view.with("f", "content").catchesUpBy(ending);
+        try (Logged logged = Logged.by(QbConnections.class);
+                QbClient first = QbClient.connect(name)) {
+            // when
+            assertData("content", 6, first.ask(Messages.readConfig("f")));
+            QbClient.connect(name).close();
+
+            // then
+            assertEquals(List.of(), logged.warnings());
+        } finally {
+            ending.get(0, TimeUnit.SECONDS).destroy();
+        }
+    }
+
+    /** A child asks to connect, and ends. Its parent holds the socket, so libqb sees no hang-up. */
+    private Process startClientThatEnds() throws IOException {
+        String script =
+                """
+                use Socket;
+                socket(my $server, AF_UNIX, SOCK_STREAM, 0) or die $!;
+                setsockopt($server, SOL_SOCKET, Socket::SO_PASSCRED, 1) or die $!;
+                connect($server, pack('S x a107', AF_UNIX, shift)) or die $!;
+                shutdown($server, SHUT_RD);
+                fork or exit !syswrite($server, pack('q3', -1, 24, 1 << 20));
+                wait;
+                syswrite(STDOUT, "$?\\n");
+                <STDIN>;
+                """;
+        Process client = new ProcessBuilder("perl", "-e", script, name).start();
+        assertEquals("0", client.inputReader(StandardCharsets.UTF_8).readLine());
+        return client;
     }
 
     @Test
