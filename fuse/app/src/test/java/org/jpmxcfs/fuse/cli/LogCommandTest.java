@@ -409,6 +409,14 @@ class LogCommandTest {
     }
 
     @Test
+    void punctuationIncludesTheSymbolsOfPosix() throws IOException {
+        log("a$+=<>^`|~.b");
+        log("a b");
+
+        assertEquals(List.of("a$+=<>^`|~.b"), texts("-g", "a[[:punct:]]+b"));
+    }
+
+    @Test
     void addingALineNeedsADaemon() {
         CommandRun.assertRefused("no daemon uses", run("--add=maintenance"));
     }

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
@@ -431,8 +432,16 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         public Pattern convert(String text) {
             boolean hasCapital = text.codePoints().anyMatch(Character::isUpperCase);
             return Pattern.compile(
-                    POSIX_CLASS.matcher(text).replaceAll("\\\\p{Is$1}"),
+                    POSIX_CLASS
+                            .matcher(text)
+                            .replaceAll(found -> Matcher.quoteReplacement(inJava(found.group(1)))),
                     hasCapital ? 0 : Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+        }
+
+        /** Unicode's punctuation lacks the symbols that POSIX includes, such as $, + and =. */
+        private static String inJava(String posixClass) {
+            String unicode = "\\p{Is" + posixClass + "}";
+            return posixClass.equals("punct") ? unicode + "\\p{Punct}" : unicode;
         }
     }
 
