@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.DemoDirectory;
 import org.jpmxcfs.fuse.machine.ShellWord;
+import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 
@@ -138,6 +139,17 @@ public final class DaemonCommands {
     /** Whether pmxcfs is what this machine starts for the node. */
     public boolean isPmxcfs() {
         return launch == Launch.PMXCFS;
+    }
+
+    /** What will not work once this node uses Raft; empty unless it lacks {@code --divert}. */
+    public Optional<String> raftWarning() throws IOException {
+        if (launch == Launch.MOUNT_BY_HAND
+                || !ServiceUnit.hasPmxcfs(root)
+                || new Diversion(root, Diversion.QUORUM_TOOL).exists()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "with Raft, 'pvecm status', 'pvecm nodes' and the tools that call them fail or show Corosync's quorum: run 'jpmxcfs service install --divert' on each node");
     }
 
     /** The command that starts it, in quotes. */

@@ -1,10 +1,12 @@
 package org.jpmxcfs.fuse.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,21 @@ class DaemonCommandsTest {
 
         enable(ServiceUnit.NAME);
         assertEquals("'systemctl start jpmxcfs'", DaemonCommands.ofSystem(root).start());
+    }
+
+    @Test
+    void shouldWarnOfRaftOnlyOnAProxmoxNodeWithoutTheDiversion() throws IOException {
+        enable(ServiceUnit.NAME);
+        assertEquals(Optional.empty(), DaemonCommands.ofSystem(root).raftWarning());
+
+        Path units = Files.createDirectories(root.resolve("usr/lib/systemd/system"));
+        Files.createFile(units.resolve(ServiceUnit.ALIAS));
+        assertTrue(DaemonCommands.ofSystem(root).raftWarning().orElseThrow().contains("--divert"));
+
+        Path tool =
+                Files.createDirectories(root.resolve("usr/sbin")).resolve("corosync-quorumtool");
+        Files.createSymbolicLink(tool, Path.of("/usr/bin/jpmxcfs"));
+        assertEquals(Optional.empty(), DaemonCommands.ofSystem(root).raftWarning());
     }
 
     @Test

@@ -132,7 +132,12 @@ public final class Daemon implements AutoCloseable {
     /** Puts the launcher beside the built application, and returns its path. */
     public static Path installLauncher() throws IOException {
         for (String script :
-                List.of("jpmxcfs-ask.pl", "jpmxcfs-guard.sh", "jpmxcfs-train.sh", "jpmxcfs")) {
+                List.of(
+                        "jpmxcfs-ask.pl",
+                        "jpmxcfs-guard.sh",
+                        "jpmxcfs-quorumtool.pl",
+                        "jpmxcfs-train.sh",
+                        "jpmxcfs")) {
             installScript(
                     Checkout.FUSE.resolve("bin").resolve(script),
                     launcher().resolveSibling(script));

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -187,6 +188,11 @@ class NodeSwitchIT {
         system.sh("systemctl stop pve-ha-lrm jpmxcfs");
         system.sh("jpmxcfs cluster create home --address=127.0.1.1");
         system.sh("systemctl start jpmxcfs pve-ha-lrm");
+        Until.holds(
+                "pvecm sees a quorum",
+                () -> system.run("corosync-quorumtool", "-siH").status() == 0);
+        String nodes = system.sh("corosync-quorumtool -l");
+        assertTrue(nodes.endsWith(" (local)\n"), nodes);
 
         for (String command : new String[] {"jpmxcfs service uninstall", "dpkg -r jpmxcfs"}) {
             CommandRun refused = system.run("sh", "-c", command);

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.Prerequisites;
@@ -109,6 +111,7 @@ class PackageIT {
         Path released = makeReleasedPackage(debianPackage);
         dpkg("--install", released.toString()).requireSuccess();
         upgradeWithoutAQuestion(released, debianPackage, program);
+        divertAndReleaseTheQuorumTool(released, debianPackage);
 
         requireMainJob(program, version);
         CommandRun.of(program, "service", "install", "--root", system.toString()).requireSuccess();
@@ -158,6 +161,40 @@ class PackageIT {
             // then
             assertEquals(written, Files.readString(settings));
         }
+    }
+
+    private void divertAndReleaseTheQuorumTool(Path released, String debianPackage)
+            throws IOException {
+        // given a node on which an earlier release has diverted pmxcfs
+        Path system = root.resolve("system");
+        Path program = Path.of("/usr/bin/jpmxcfs");
+        Diversion pmxcfs = new Diversion(system, Diversion.PMXCFS);
+        pmxcfs.make(program);
+        Path tool =
+                Files.createDirectories(system.resolve("usr/sbin")).resolve("corosync-quorumtool");
+        Files.writeString(tool, "the original");
+
+        // when it is upgraded
+        dpkg("--install", debianPackage).requireSuccess();
+
+        // then
+        assertEquals(program, Files.readSymbolicLink(tool));
+
+        // when a downgrade begins
+        dpkg("--unpack", released.toString()).requireSuccess();
+
+        // then
+        assertEquals("the original", Files.readString(tool));
+
+        // when the package is removed
+        dpkg("--install", debianPackage).requireSuccess();
+        dpkg("--remove", "jpmxcfs").requireSuccess();
+
+        // then
+        assertEquals("the original", Files.readString(tool));
+        assertFalse(pmxcfs.exists());
+        Files.delete(tool);
+        dpkg("--install", debianPackage).requireSuccess();
     }
 
     private static void stayDisabledAtAFirstBoot(Path system) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
@@ -142,8 +143,16 @@ class ServiceIT {
             assertEquals("the original", Files.readString(pmxcfs.resolveSibling("pmxcfs.distrib")));
             assertThrows(IOException.class, () -> Files.writeString(stray, "hidden later"));
 
+            // and an installation without the option completes what an earlier release has diverted
+            new Diversion(root, Diversion.QUORUM_TOOL).undo();
+            Path tool =
+                    Files.writeString(root.resolve("usr/sbin/corosync-quorumtool"), "Corosync's");
+            node.run("service", "install", "--root", root.toString()).requireSuccess();
+            assertEquals(Files.readSymbolicLink(pmxcfs), Files.readSymbolicLink(tool));
+
             // and
             node.run("service", "uninstall", "--root", root.toString()).requireSuccess();
+            assertEquals("Corosync's", Files.readString(tool));
             assertEquals("the original", Files.readString(pmxcfs));
             Files.writeString(stray, "as before");
         } finally {

@@ -56,8 +56,8 @@ public final class ServiceCommand extends CommandGroup {
             @Option(
                             names = "--divert",
                             description =
-                                    "Make the command pmxcfs run jpmxcfs, by dpkg-divert, so"
-                                            + " that recovery recipes and scripts start it; 'uninstall' reverses that.")
+                                    "Divert pmxcfs and corosync-quorumtool to jpmxcfs, so that recovery"
+                                            + " recipes start it, and 'pvecm status' works with Raft; 'uninstall' reverses that.")
                     boolean diverts,
             @Mixin PlanOptions planning)
             throws IOException {

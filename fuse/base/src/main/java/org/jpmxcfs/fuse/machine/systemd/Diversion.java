@@ -9,31 +9,44 @@ import java.util.List;
 import org.jpmxcfs.fuse.machine.ProgramRun;
 
 /**
- * The name of pmxcfs, by which recovery recipes and scripts start the file system: with a diversion
- * of dpkg it stands for this program, also after an upgrade of the other's package.
+ * The name of another package's program: with a diversion of dpkg it stands for this program, also
+ * after an upgrade of that package. The scripts of our package know the same names.
+ *
+ * @param name the program's path, as seen from inside the system
  */
-public record Diversion(Path root) {
-    /** The name, as seen from inside the system. */
-    public static final String NAME = "/usr/bin/pmxcfs";
+public record Diversion(Path root, String name) {
+    /** Recovery recipes and scripts start the file system by this name. */
+    public static final String PMXCFS = "/usr/bin/pmxcfs";
 
-    /** The path of the original pmxcfs while the diversion exists. */
-    public static final String ASIDE = NAME + ".distrib";
+    /** {@code pvecm} asks this program for the quorum. */
+    public static final String QUORUM_TOOL = "/usr/sbin/corosync-quorumtool";
 
-    /** Lets the name stand for {@code program}; pmxcfs itself keeps another one. */
+    /** Ends the path of the original while the diversion exists. */
+    public static final String ASIDE_SUFFIX = ".distrib";
+
+    /** All that {@code service install --divert} makes. */
+    public static List<Diversion> all(Path root) {
+        return List.of(new Diversion(root, PMXCFS), new Diversion(root, QUORUM_TOOL));
+    }
+
+    /** Lets the name stand for {@code program}; the original keeps another one. */
     public void make(Path program) throws IOException {
+        if (exists() && isDiverted() && Files.readSymbolicLink(link()).equals(program)) {
+            return;
+        }
         undo();
-        divert("--local", "--rename", "--divert", ASIDE, "--add", NAME);
         Files.createDirectories(link().getParent());
+        divert("--local", "--rename", "--divert", name + ASIDE_SUFFIX, "--add", name);
         Files.createSymbolicLink(link(), program);
     }
 
-    /** Gives pmxcfs its name back, also where an earlier attempt was interrupted. */
+    /** Gives the original its name back, also where an earlier attempt was interrupted. */
     public void undo() throws IOException {
         if (exists()) {
             Files.delete(link());
         }
         if (Files.notExists(link(), LinkOption.NOFOLLOW_LINKS) && isDiverted()) {
-            divert("--local", "--rename", "--remove", NAME);
+            divert("--local", "--rename", "--remove", name);
         }
     }
 
@@ -44,11 +57,11 @@ public record Diversion(Path root) {
 
     private boolean isDiverted() throws IOException {
         return Files.exists(root.resolve("var/lib/dpkg/diversions"))
-                && divert("--truename", NAME).endsWith(ASIDE);
+                && divert("--truename", name).endsWith(name + ASIDE_SUFFIX);
     }
 
     private Path link() {
-        return Path.of(root + NAME);
+        return Path.of(root + name);
     }
 
     /** Runs dpkg-divert; returns what it says. */

@@ -126,6 +126,7 @@ public final class ClusterCommand extends CommandGroup {
                 .printf(
                         "start the node with %s, then invite other nodes with 'jpmxcfs cluster invite NODE%s'%n",
                         commands.start(), commands.mountOption());
+        commands.raftWarning().ifPresent(warning -> err().println("warning: " + warning));
         json.print(new Created(name, nodeName, addresses, self.port()));
     }
 

@@ -193,6 +193,9 @@ final class ClusterJoinCommand extends PrintingCommand {
                                 identity.address(),
                                 identity.port(),
                                 DaemonCommands.of(data).start()));
+        DaemonCommands.of(data)
+                .raftWarning()
+                .ifPresent(warning -> err.println("warning: " + warning));
         json.print(
                 new Joined(
                         identity.clusterName(),

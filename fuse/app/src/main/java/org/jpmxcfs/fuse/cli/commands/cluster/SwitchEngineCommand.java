@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.cluster.firewall.PortRules;
 import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.switchover.NodeReadiness;
 import org.jpmxcfs.fuse.cluster.switchover.Switchover;
+import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -111,6 +112,11 @@ final class SwitchEngineCommand extends PrintingCommand {
     protected void run() throws IOException {
         LiveMount mount = LiveMount.served(mountPoint.path());
         requireWhole(mount);
+        if (target == Engine.NETTY) {
+            DaemonCommands.at(mount.point())
+                    .raftWarning()
+                    .ifPresent(warning -> err.println("warning: " + warning));
+        }
         MembershipFile membership = new MembershipFile(mount.files());
         Map<String, String> others = removedFirst(mount, membership.read());
         Plan plan;

@@ -143,7 +143,7 @@ public final class NodeSwitch implements AutoCloseable {
             plan.add(steps.replaceObserver());
         }
         plan.add(steps.enableService());
-        if (diverts) {
+        if (diverts || isDiverted()) { // an earlier release has diverted only pmxcfs
             plan.add(steps.divert());
         }
         if (!isHandover) {
@@ -163,6 +163,10 @@ public final class NodeSwitch implements AutoCloseable {
                                 PMXCFS, JPMXCFS, new HaPause(systemctl, before), plan, rollback)),
                 List.of(),
                 List.of("jpmxcfs serves /etc/pve; to go back: jpmxcfs service uninstall"));
+    }
+
+    private boolean isDiverted() throws IOException {
+        return new Diversion(root, Diversion.PMXCFS).exists();
     }
 
     private boolean isObserved() throws IOException {
@@ -333,7 +337,7 @@ public final class NodeSwitch implements AutoCloseable {
     private List<Step> backToService() throws IOException {
         List<Step> back = new ArrayList<>(List.of(steps.stopPmxcfs(), steps.enableService()));
         back.add(steps.startService(MountState.READ_ONLY));
-        if (new Diversion(root).exists()) {
+        if (isDiverted()) {
             back.add(steps.divert());
         }
         return back;

@@ -75,9 +75,13 @@ final class SwitchSteps {
 
     Step divert() {
         return new Step(
-                "let %s run jpmxcfs, and keep the original as %s"
-                        .formatted(Diversion.NAME, Diversion.ASIDE),
-                () -> new Diversion(root).make(service.program()));
+                "divert pmxcfs and corosync-quorumtool to jpmxcfs, and keep the originals as *"
+                        + Diversion.ASIDE_SUFFIX,
+                () -> {
+                    for (Diversion diversion : Diversion.all(root)) {
+                        diversion.make(service.program());
+                    }
+                });
     }
 
     Step startService(MountState before) {
@@ -129,13 +133,15 @@ final class SwitchSteps {
                 });
     }
 
-    /** The diversion goes first: with it, a boot would run jpmxcfs from the unit of pmxcfs. */
+    /** The diversions go first: with them, a boot would run jpmxcfs from the unit of pmxcfs. */
     Step disableService() {
         boolean hasPmxcfs = ServiceUnit.hasPmxcfs(root);
         return new Step(
                 "disable " + ServiceUnit.NAME + (hasPmxcfs ? ", and enable pmxcfs" : ""),
                 () -> {
-                    new Diversion(root).undo();
+                    for (Diversion diversion : Diversion.all(root)) {
+                        diversion.undo();
+                    }
                     new BareDirectory(root).release();
                     if (service.file().isPresent()) {
                         systemctl.require("disable", ServiceUnit.NAME);

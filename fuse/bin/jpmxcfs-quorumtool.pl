@@ -1,0 +1,189 @@
+# Stands in for corosync-quorumtool, which pvecm runs, after 'jpmxcfs service install --divert':
+#   perl jpmxcfs-quorumtool.pl WORD...
+# On a Raft member it reports the quorum of /etc/pve in the layout of the original. Otherwise the original runs.
+# Monitors call it every minute, so it starts no Java. Only modules of perl-base may be used.
+use strict;
+use warnings;
+use Socket qw(getaddrinfo getnameinfo NI_NUMERICHOST NIx_NOSERV);
+
+my $ROOT = '';    # tests set it
+my $NAME = 'corosync-quorumtool';
+my $ORIGINAL = "$ROOT/usr/sbin/$NAME.distrib";
+my $MOUNT = "$ROOT/etc/pve";
+my $EXIT_NOT_QUORATE = 2;
+
+# A member waits for a restart of its daemon. On other nodes, a mount that hangs must not delay the original for long.
+my $MEMBER_SECONDS_MAX = 10;
+my $OTHER_SECONDS_MAX = 1;
+
+sub fail {
+    my ($message) = @_;
+    print {*STDERR} "$NAME: $message\n";
+    exit 1;
+}
+
+sub run_original {
+    exec {$ORIGINAL} $NAME, @ARGV or fail("$ORIGINAL: $!; install the package corosync");
+}
+
+# The content of a file; empty if it cannot be read.
+sub content_of {
+    my ($path) = @_;
+    open(my $file, '<', $path) or return '';
+    local $/ = undef;
+    return <$file> // '';
+}
+
+# Whether the service's data directory is that of a Raft member. This needs no daemon.
+sub has_data_of_member {
+    my ($data) = content_of("$ROOT/run/jpmxcfs.env") =~ /^\s*JPMXCFS_OPTIONS\s*=.*--data-dir[= ]([^\s"']+)/m;
+    return -d $ROOT . ($data // '/var/lib/pve-cluster') . '/cluster';
+}
+
+# The status of the daemon that serves the mount, as JSON: '{}' for pmxcfs, and empty if nothing answers.
+# A child reads it, because a read from a mount that hangs cannot be interrupted.
+sub read_status {
+    my ($seconds) = @_;
+    pipe(my $reader, my $writer) or fail("no pipe: $!");
+    my $child = fork // fail("no process: $!");
+    if ($child == 0) {
+        close $_ for \*STDIN, \*STDOUT, \*STDERR;
+        my $is_pmxcfs = !-e "$MOUNT/.jpmxcfs" && $!{ENOENT} && -e "$MOUNT/.members";
+        print {$writer} $is_pmxcfs ? '{}' : content_of("$MOUNT/.jpmxcfs");
+        exit 0;
+    }
+    close $writer;
+    my $json = eval {
+        local $SIG{ALRM} = sub { die "no answer\n" };
+        local $/ = undef;
+        alarm $seconds;
+        <$reader>;
+    };
+    alarm 0;
+    kill 'KILL', $child;
+    return $json // '';
+}
+
+# Takes one value from the tokens of a JSON text. Strings keep their escapes, which names and addresses do not have.
+sub take_value {
+    my ($tokens) = @_;
+    my $token = shift @$tokens // die "incomplete\n";
+    if ($token eq '{' || $token eq '[') {
+        my @items;
+        push @items, take_value($tokens) while ($tokens->[0] // '') !~ /^[\]}]/;
+        shift @$tokens;
+        return $token eq '{' ? {@items} : \@items;
+    }
+    return $token =~ /^"(.*)"\z/s ? $1 : $token eq 'false' || $token eq 'null' ? 0 : $token;
+}
+
+sub parse_json {
+    my ($text) = @_;
+    return eval { take_value([ $text =~ /("(?:[^"\\]++|\\.)*+"|[][{}]|[-+.\w]+)/g ]) };
+}
+
+# Who is present, and with how many votes. A standby has neither a vote nor a row.
+sub membership {
+    my ($status) = @_;
+    my @members = sort { $a->{id} <=> $b->{id} } @{ $status->{members} // [] };
+
+    # Without quorum, no other member is online. Those that have reported their state are still connected.
+    my @present = grep { $_->{online} || (!$status->{quorate} && exists $_->{quorate}) } @members;
+    my $is_witness = sub { $_->{voter} && ($_->{kind} // '') eq 'witness' };
+    my ($self) = grep { $_->{self} } @members;
+    return {
+        nodes => [ grep { !$_->{kind} } @present ],
+        own_id => $self ? $self->{id} : 0,
+        expected_votes => scalar(grep { $_->{voter} } @members),
+        total_votes => scalar(grep { $_->{voter} } @present),
+        has_witness => scalar(grep { $is_witness->() } @members),
+        witness_votes => scalar(grep { $is_witness->() } @present),
+    };
+}
+
+# The IP address of a host name or address; the name itself if it does not resolve.
+sub ip_of {
+    my ($host) = @_;
+    my (undef, $found) = getaddrinfo($host, '');
+    return $found ? (getnameinfo($found->{addr}, NI_NUMERICHOST, NIx_NOSERV))[1] : $host;
+}
+
+sub id_text {
+    my ($id, $options) = @_;
+    return $options =~ /H/ ? sprintf('0x%08x', $id) : $id;
+}
+
+sub heading {
+    my ($title) = @_;
+    return "$title\n" . '-' x length($title) . "\n";
+}
+
+sub facts {
+    my (@facts) = @_;
+    return join '', map { sprintf "%-17s %s\n", "$_->[0]:", $_->[1] } @facts;
+}
+
+# The term stands for the number of Corosync's ring.
+sub quorum_text {
+    my ($status, $membership, $options) = @_;
+    my $is_quorate = $status->{quorate};
+    my @nodes = @{ $membership->{nodes} };
+    my $expected = $membership->{expected_votes};
+    my $quorum = facts(
+        [ 'Date', scalar localtime ],
+        [ 'Quorum provider', 'jpmxcfs' ],
+        [ 'Nodes', scalar @nodes ],
+        [ 'Node ID', id_text($membership->{own_id}, $options) ],
+        [ 'Ring ID', sprintf '%x.%x', @nodes ? $nodes[0]{id} : 0, $status->{cluster}{term} ],
+        [ 'Quorate', $is_quorate ? 'Yes' : 'No' ],
+    );
+    my $votes = facts(
+        [ 'Expected votes', $expected ],
+        [ 'Highest expected', $expected ],
+        [ 'Total votes', $membership->{total_votes} ],
+        [ 'Quorum', int($expected / 2) + 1 . ($is_quorate ? '  ' : ' Activity blocked') ],
+        [ 'Flags', ($is_quorate ? 'Quorate ' : '') . ($membership->{has_witness} ? 'Qdevice ' : '') ],
+    );
+    return heading('Quorum information') . "$quorum\n" . heading('Votequorum information') . $votes;
+}
+
+# A witness appears as a QDevice does, without an address: scripts log in to each address of this list.
+sub nodes_text {
+    my ($membership, $options) = @_;
+    my $row = sub {
+        my ($id, $votes, $device, $name) = @_;
+        my @columns = ($id, $votes, $membership->{has_witness} ? $device : ());
+        return join('', map { sprintf '%10s ', $_ } @columns) . "$name\n";
+    };
+    my $witness_votes = $membership->{witness_votes};
+    my $text = "\n" . heading('Membership information') . $row->(qw(Nodeid Votes Qdevice Name));
+    for my $node (@{ $membership->{nodes} }) {
+        my $name = ($options =~ /i/ ? ip_of($node->{address}) : $node->{name}) . ($node->{self} ? ' (local)' : '');
+        my $device = $witness_votes ? 'A,V,NMW' : 'A,NV,NMW';
+        $text .= $row->(id_text($node->{id}, $options), $node->{voter} ? 1 : 0, $device, $name);
+    }
+    if ($membership->{has_witness}) {
+        $text .= $row->(id_text(0, $options), $witness_votes, '', $witness_votes ? 'Qdevice' : 'Qdevice (votes 1)');
+    }
+    return $text;
+}
+
+my $options = join '', @ARGV;
+my $sets_expected_votes = grep { /^-[sliH]*e/ } @ARGV;
+run_original() if !$sets_expected_votes && grep { !/^-[sliH]+\z/ } @ARGV;
+
+my $is_member = has_data_of_member();
+my $status = parse_json(read_status($is_member ? $MEMBER_SECONDS_MAX : $OTHER_SECONDS_MAX));
+run_original() if $status ? ($status->{mode} // '') ne 'cluster' : !$is_member;
+
+if ($sets_expected_votes) {
+    fail("the expected votes of a Raft cluster cannot be set; if a majority is lost permanently, see 'jpmxcfs cluster recover --help'");
+}
+$status or fail("the quorum is unknown, because this Raft member's status cannot be read from $MOUNT; run 'jpmxcfs health' as root");
+
+# The text is written at once, because a reader may close the pipe at the line 'Quorate'.
+my $membership = membership($status);
+my $lists_only_nodes = $options =~ /l[^s]*\z/;
+my $text = ($lists_only_nodes ? '' : quorum_text($status, $membership, $options)) . nodes_text($membership, $options);
+syswrite(STDOUT, $text) // fail("standard output: $!");
+exit($lists_only_nodes || $status->{quorate} ? 0 : $EXIT_NOT_QUORATE);
