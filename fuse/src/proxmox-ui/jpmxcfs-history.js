@@ -924,7 +924,7 @@
     let newestLoad = 0;
     let isLoading = false;
     let shown = []; // the rows of the grid
-    let notes = []; // about the nodes whose changes have no user
+    let notes = []; // about missing changes and missing users
     let hasUnsearched = false; // only the first page from each node says so
     let selection; // the selected row, with its unmet needs
 
@@ -1135,7 +1135,7 @@
       save: () => save().catch(report),
       blame: () => showBlame(path, newestSource, grid.getStore().getRange(), showChange).catch(report),
       findings: () => showFindings(newestSource).catch(report),
-      notes: () => tell("Changes without a user", notes),
+      notes: () => tell("Missing changes or users", notes),
     };
   }
 

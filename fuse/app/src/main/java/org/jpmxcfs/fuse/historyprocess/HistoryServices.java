@@ -36,7 +36,6 @@ import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.check.TreeCheck;
-import org.jpmxcfs.fuse.status.AuthorStatus;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.tab.HistoryTab;
@@ -76,7 +75,11 @@ final class HistoryServices {
         DataDirectory data = new DataDirectory(Path.of(settings.dataDir()));
 
         history =
-                HistoryService.resident(data, daemon::appliedIndex, daemon::hasLastingChangeAfter);
+                HistoryService.resident(
+                        data,
+                        daemon::appliedIndex,
+                        daemon::hasLastingChangeAfter,
+                        () -> Optional.of(daemon.status()));
         tree = history.tree();
         files = new SequencedFiles(tree::caughtUp, daemon::submit);
         findings = new TreeCheck(tree::caughtUp, settings.nodeName());
@@ -193,7 +196,7 @@ final class HistoryServices {
                         history,
                         files,
                         this::isUpToDate,
-                        this::missingAuthors,
+                        () -> HistoryTab.notesOf(daemon.status()),
                         () -> UndoPlan.numberedBy(daemon.status()),
                         HistoryTab.WORK_MAX);
         handlers.answer(TabRequests.ListChanges.class, tab::changes);
@@ -211,17 +214,12 @@ final class HistoryServices {
 
     /** An observer that has lost track may take a guest for the earlier one with its id. */
     private boolean isUpToDate() {
-        return settings.role() != Role.OBSERVER || daemon.status().trouble().isEmpty();
+        return settings.role() != Role.OBSERVER || daemon.status().whyNotRecording().isEmpty();
     }
 
     /** A view that is rebuilt covers other periods for a while, without any change. */
     private Optional<LinkRequests.LastingChanges> lastingChanges() {
         return history.viewTrouble().isEmpty() ? daemon.lastingChanges() : Optional.empty();
-    }
-
-    private List<String> missingAuthors() {
-        AuthorStatus authors = daemon.status().order().authors();
-        return authors == null ? List.of() : authors.remarks();
     }
 
     private LinkRequests.Checked check(LinkRequests.Check request) throws IOException {

@@ -34,9 +34,11 @@ import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -141,6 +143,16 @@ public record HistoryTab(
             tree.delete(note);
         }
         return new Request.Done();
+    }
+
+    /** See {@link TabChanges#notes}. */
+    public static List<String> notesOf(NodeStatus status) {
+        List<String> notes = new ArrayList<>();
+        status.whyNotRecording().map(RecordingCheck::warningFor).ifPresent(notes::add);
+        if (status.order().authors() != null) {
+            notes.addAll(status.order().authors().remarks());
+        }
+        return notes;
     }
 
     /** The findings of {@code check}. They name objects of all kinds. */

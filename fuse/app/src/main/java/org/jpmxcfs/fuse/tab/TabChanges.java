@@ -9,7 +9,7 @@ import org.jpmxcfs.fuse.history.change.ChangeMark;
  * @param source the node whose history it is; numbers mean nothing in that of another
  * @param changes the newest first
  * @param older the value of {@code before} for the next page; 0 at the end
- * @param notes sentences about the nodes whose changes have no user
+ * @param notes sentences about missing changes, and about the nodes whose changes have no user
  * @param hasUnsearched whether the filters cannot look into some changes, because their content is
  *     redacted or unreadable. Only the first page from each source says so.
  */

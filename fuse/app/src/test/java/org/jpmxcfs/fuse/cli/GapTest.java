@@ -9,8 +9,16 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.cli.InterruptedNode.Outage;
 import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.RecordingCheck;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.OrderStatus.Mode;
+import org.jpmxcfs.fuse.tab.HistoryTab;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +91,41 @@ class GapTest {
 
         assertWarns(GAP + "since ", run("show", GUEST, "--at=now", "--json"));
         assertEquals("", run("show", GUEST, "--at=" + node.lastIndex()).err());
+        assertTrue(run("history").err().contains("does not record now"));
+        assertEquals("", run("history", "--until=" + node.lastIndex()).err());
+    }
+
+    @Test
+    void shouldNameTheReasonOfADaemonThatRunsAndDoesNotRecord() throws IOException {
+        Instant recorded = node.now();
+        node.save(101);
+        Instant missed = node.now();
+        node.log();
+
+        assertEquals(List.of(), warningsAt(missed, TestStatus.of(Mode.OBSERVER, true, "")));
+        NodeStatus paused = TestStatus.of(Mode.OBSERVER, true, "recording is paused");
+        assertEquals(List.of(), warningsAt(recorded, paused));
+        String warning = warningsAt(missed, paused).get(0);
+        assertTrue(warning.matches(".*not recorded since .*: recording is paused.*"), warning);
+        assertEquals(1, warningsAt(missed, TestStatus.of(Mode.COROSYNC, false, "")).size());
+        assertEquals(1, warningsAt(missed, TestStatus.of(Mode.RAFT, false, "")).size());
+        assertEquals(List.of(), warningsAt(missed, TestStatus.of(Mode.LOCAL, false, "disk full")));
+    }
+
+    private List<String> warningsAt(Instant time, NodeStatus daemon) throws IOException {
+        RecordingCheck recording = new RecordingCheck(node.data(), () -> Optional.of(daemon));
+        try (OpenPast past = OpenPast.of(node.data())) {
+            return past.locate(Moment.at(time), recording).warnings(GUEST);
+        }
+    }
+
+    @Test
+    void shouldNoteInTheTabThatAMemberIsCutOff() {
+        assertEquals(List.of(), HistoryTab.notesOf(TestStatus.of(Mode.COROSYNC, true, "")));
+        assertEquals(
+                List.of(
+                        "this node does not record now, so the newest changes may be missing (no quorum)"),
+                HistoryTab.notesOf(TestStatus.of(Mode.COROSYNC, false, "")));
     }
 
     @Test

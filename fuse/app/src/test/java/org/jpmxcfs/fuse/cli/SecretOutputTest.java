@@ -86,7 +86,7 @@ class SecretOutputTest {
                         () -> true,
                         null,
                         null,
-                        HistoryService.ofCommand(data, Optional::empty),
+                        HistoryService.ofCommand(data, Optional::empty, Optional::empty),
                         new Handlers());
         Request.Output output =
                 new CommandHost(Main::commandLine, node, Duration.ofMinutes(5))

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.jpmxcfs.fuse.cli.InterruptedNode;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DiskLimits;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +24,7 @@ class GapAnswersTest {
     private static final String GAP = "in a gap of the history";
 
     @AutoClose private ServedNode node;
+    private DataDirectory data;
     private Instant time;
 
     @BeforeEach
@@ -34,7 +37,8 @@ class GapAnswersTest {
             observer.write("priv/shadow.cfg");
             observer.catchUp();
             observer.stop();
-            node = new ServedNode(observer.data().path());
+            data = observer.data();
+            node = new ServedNode(data.path());
         }
     }
 
@@ -54,6 +58,16 @@ class GapAnswersTest {
         assertEquals(404, missing.statusCode());
         assertTrue(missing.body().contains(GAP), missing::body);
         assertFalse(client.json("/tree?at=now").has("warnings"));
+    }
+
+    @Test
+    void shouldWarnWithTheListOfChangesWhileNothingIsRecorded() throws Exception {
+        ServedNode.Client client = node.login();
+        assertFalse(client.json("/changes").has("warnings"));
+
+        DiskLimits.setObserver(data, true);
+
+        assertTrue(client.json("/changes").at("/warnings/0").asText().contains("does not record"));
     }
 
     @Test

@@ -74,7 +74,9 @@ final class ServedNode implements AutoCloseable {
         handlers.answer(Request.Status.class, request -> status());
         handlers.answer(
                 Request.CheckHealth.class, request -> HealthCheck.of(status(), false, files, 0));
-        history = HistoryService.resident(data, () -> servedTree().appliedIndex(), index -> false);
+        history =
+                HistoryService.resident(
+                        data, () -> servedTree().appliedIndex(), index -> false, Optional::empty);
         history.start();
         ApiContext served =
                 new ApiContext(

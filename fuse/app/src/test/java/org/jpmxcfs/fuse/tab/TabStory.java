@@ -63,7 +63,7 @@ record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
     HistoryTab tabOn(SharedFiles files) {
         return new HistoryTab(
                 "node1",
-                HistoryService.ofCommand(story.data, Optional::empty),
+                HistoryService.ofCommand(story.data, Optional::empty, Optional::empty),
                 files,
                 () -> true,
                 () -> List.of(NOTE),

@@ -64,12 +64,17 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
     }
 
     /** Finds a moment in the history. Fails if its state is lost or out of reach. */
-    public PastMoment locate(Moment moment) throws IOException {
-        return PastMoment.of(this, moment);
+    public PastMoment locate(Moment moment, RecordingCheck recording) throws IOException {
+        return PastMoment.of(timeline, moment, recording);
+    }
+
+    /** As {@link #locate}, for a caller that shows no warnings. */
+    public long indexAt(Moment moment) throws IOException {
+        return PastMoment.indexAt(timeline, moment);
     }
 
     public PastState at(Moment moment, ProgressListener progress) throws IOException {
-        return at(locate(moment).index(), progress);
+        return at(indexAt(moment), progress);
     }
 
     public PastState at(long index, ProgressListener progress) throws IOException {
@@ -88,8 +93,7 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
 
     /** Whether the newest change was made on a node without a cluster. */
     public boolean isAlone() throws IOException {
-        long last = journal().lastIndex();
-        return last >= journal().firstIndex() && journal().entry(last, null).origin() == 0;
+        return journal().lastIndex() >= journal().firstIndex() && !stored.isOfCluster();
     }
 
     /**
@@ -111,7 +115,7 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
     /** Writes what was at a path to a directory that is empty or missing, under the same path. */
     public Copied exportTo(Path directory, String path, Moment moment, ProgressListener progress)
             throws IOException {
-        long index = locate(moment).index();
+        long index = indexAt(moment);
         PastState.requireEmpty(directory);
         try (PastState then = at(index, progress)) {
             return new Copied(index, then.exportTo(directory, path));
@@ -124,7 +128,7 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
      */
     public long writeTo(Path database, Moment moment, ProgressListener progress)
             throws IOException {
-        return timeline.writeTo(database, locate(moment).index(), journal().id(), progress);
+        return timeline.writeTo(database, indexAt(moment), journal().id(), progress);
     }
 
     @Override

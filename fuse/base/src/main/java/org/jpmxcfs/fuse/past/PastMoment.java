@@ -41,21 +41,29 @@ public final class PastMoment {
         this.gap = gap;
     }
 
-    static PastMoment of(OpenPast past, Moment moment) throws IOException {
-        Timeline timeline = past.timeline();
+    static PastMoment of(Timeline timeline, Moment moment, RecordingCheck recording)
+            throws IOException {
+        long index = indexAt(timeline, moment);
+        Optional<UnrecordedPeriod> gap =
+                moment.asTime().isEmpty()
+                        ? Optional.empty()
+                        : UnrecordedPeriod.at(
+                                timeline, index, moment.asTime().get().toEpochMilli(), recording);
+        return new PastMoment(index, timeline.isArchived(index), gap);
+    }
+
+    static long indexAt(Timeline timeline, Moment moment) throws IOException {
         if (moment.asTime().isEmpty()) {
             long index = moment.asIndex().orElseThrow();
             timeline.requireKnown(index);
-            return new PastMoment(index, timeline.isArchived(index), Optional.empty());
+            return index;
         }
-        long timeMillis = moment.asTime().get().toEpochMilli();
-        long index = timeline.indexAt(timeMillis);
+        long index = timeline.indexAt(moment.asTime().get().toEpochMilli());
         timeline.requireKnown(index);
         if (index < timeline.lastIndex()) {
             timeline.requireKnown(index + 1); // lost entries have the time of their end
         }
-        return new PastMoment(
-                index, timeline.isArchived(index), UnrecordedPeriod.at(past, index, timeMillis));
+        return index;
     }
 
     /** The last recorded entry at this moment. */

@@ -75,10 +75,6 @@ public final class StoredHistory implements AutoCloseable {
         return this;
     }
 
-    DataDirectory data() {
-        return data;
-    }
-
     // --- the journal ----------------------------------------------------------------------------
 
     public ReadOnlyJournal journal() {
@@ -101,6 +97,12 @@ public final class StoredHistory implements AutoCloseable {
         long last = journal.lastIndex();
         Polling.await(RECORDED_WITHIN, () -> last <= Math.max(brought, journal.committedIndex()));
         return journal.snapshot(Math.max(brought, journal.committedIndex()));
+    }
+
+    /** Whether the newest entry was made in a cluster. */
+    boolean isOfCluster() throws IOException {
+        long last = journal.lastIndex();
+        return last >= journal.firstIndex() && journal.entry(last, null).origin() != 0;
     }
 
     /** The trees of the journal alone, up to the last of these entries. Call it once. */

@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.past;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,9 +11,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.data.DataDirLock;
-import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.DatabaseFingerprint;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
@@ -31,27 +27,30 @@ import org.jpmxcfs.materializer.tree.Tree;
  * A gap of the history, as seen from a time within it. It begins with the last recorded write, and
  * ends with the state transfers that stand for the missing writes.
  *
- * @param toMillis empty if the gap lasts until now, because no daemon records
+ * @param toMillis empty if the gap lasts until now
+ * @param interruption why the node does not record now; empty for a gap that has ended
  * @param changedPaths the configuration that is known to have changed within the gap
  * @param unchangedFiles the files that have had one version throughout the gap
  */
 record UnrecordedPeriod(
         long fromMillis,
         OptionalLong toMillis,
+        Optional<String> interruption,
         List<String> changedPaths,
         Set<String> unchangedFiles) {
 
     /** The gap that contains a time, whose last entry has this index; empty if there is none. */
-    static Optional<UnrecordedPeriod> at(OpenPast past, long index, long timeMillis)
+    static Optional<UnrecordedPeriod> at(
+            Timeline timeline, long index, long timeMillis, RecordingCheck recording)
             throws IOException {
-        Timeline timeline = past.timeline();
-        if (index == timeline.lastIndex()) {
-            return mayMissChanges(past)
-                    ? Optional.of(afterLastEntry(timeline))
-                            .filter(gap -> gap.fromMillis < timeMillis)
-                    : Optional.empty();
+        Optional<Entry> next = nextWriteOrTransfer(timeline, index);
+        if (next.isEmpty()) {
+            Optional<String> interruption = recording.interruption();
+            return interruption.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(untilNow(timeline, index, interruption.get()));
         }
-        if (!precedesTransfer(timeline, index)) {
+        if (isWrite(next.get())) {
             return Optional.empty();
         }
         // An archive omits HA's writes, so the gap may begin long after the entry.
@@ -59,35 +58,33 @@ record UnrecordedPeriod(
                 .filter(gap -> !timeline.isArchived(index) || gap.fromMillis <= timeMillis);
     }
 
-    /** Whether no daemon records, while pmxcfs or other nodes can change the tree. */
-    private static boolean mayMissChanges(OpenPast past) throws IOException {
-        DataDirectory data = past.stored().data();
-        if (DataDirLock.isTaken(data)) {
-            return DataDirLock.isTakenByPmxcfs(data);
+    /** Spares most questions the replay. A node that misses writes still adds log lines. */
+    private static Optional<Entry> nextWriteOrTransfer(Timeline timeline, long index)
+            throws IOException {
+        if (index == timeline.lastIndex()) {
+            return Optional.empty();
         }
-        return Files.exists(data.observerMark())
-                || !past.isAlone()
-                || DatabaseFingerprint.isWrittenSinceStop(data);
-    }
-
-    private static UnrecordedPeriod afterLastEntry(Timeline timeline) throws IOException {
-        try (JournalReader reader = timeline.entriesFrom(timeline.lastIndex())) {
-            return new UnrecordedPeriod(
-                    reader.next().timeMillis(), OptionalLong.empty(), List.of(), Set.of());
-        }
-    }
-
-    /** Spares most questions the replay. Lines of the cluster log may come before a transfer. */
-    private static boolean precedesTransfer(Timeline timeline, long index) throws IOException {
         try (JournalReader reader = timeline.entriesFrom(index + 1)) {
             Entry entry = reader.next();
-            while (entry != null && entry.index() <= timeline.lastIndex() && !isWrite(entry)) {
-                if (entry.mutation() instanceof Transfer) {
-                    return true;
+            while (entry != null && entry.index() <= timeline.lastIndex()) {
+                if (isWrite(entry) || entry.mutation() instanceof Transfer) {
+                    return Optional.of(entry);
                 }
                 entry = reader.next();
             }
-            return false;
+            return Optional.empty();
+        }
+    }
+
+    private static UnrecordedPeriod untilNow(Timeline timeline, long index, String interruption)
+            throws IOException {
+        try (Replayer replayer = timeline.at(index, ProgressListener.NONE)) {
+            return new UnrecordedPeriod(
+                    replayer.tree().root().mtime() * 1_000,
+                    OptionalLong.empty(),
+                    Optional.of(interruption),
+                    List.of(),
+                    Set.of());
         }
     }
 
@@ -140,14 +137,18 @@ record UnrecordedPeriod(
         }
         long toMillis = transfers.get(transfers.size() - 1).timeMillis();
         return new UnrecordedPeriod(
-                fromMillis, OptionalLong.of(toMillis), List.copyOf(changed), unchanged);
+                fromMillis,
+                OptionalLong.of(toMillis),
+                Optional.empty(),
+                List.copyOf(changed),
+                unchanged);
     }
 
     /** Such as {@code not recorded from TIME to TIME}. */
     String words(ZoneId zone) {
         return toMillis.isPresent()
                 ? "not recorded " + TimeText.span(fromMillis, toMillis.getAsLong(), zone)
-                : "not recorded since %s, as no daemon runs"
-                        .formatted(TimeText.withZone(fromMillis, zone));
+                : "not recorded since %s: %s"
+                        .formatted(TimeText.withZone(fromMillis, zone), interruption.orElseThrow());
     }
 }

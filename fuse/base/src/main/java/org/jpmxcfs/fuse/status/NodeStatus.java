@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of a node at one moment. Unknown values are null or empty: the status may come from a
@@ -237,15 +238,28 @@ public record NodeStatus(
     }
 
     /**
+     * Why the journal misses the changes that are made now; empty if it misses none. A single node
+     * refuses what it cannot record, and nobody else changes its tree.
+     */
+    public Optional<String> whyNotRecording() {
+        return order.mode() == OrderStatus.Mode.LOCAL ? Optional.empty() : fault();
+    }
+
+    private Optional<String> fault() {
+        if (isSaid(trouble)) {
+            return Optional.of(trouble);
+        }
+        return Boolean.FALSE.equals(quorate) ? Optional.of("no quorum") : Optional.empty();
+    }
+
+    /**
      * Why the node refuses changes, or cannot store them, one line each; empty if it is healthy.
      */
     public List<String> troubles() {
         List<String> troubles = new ArrayList<>();
-        if (Boolean.FALSE.equals(quorate)) {
-            troubles.add("changes are refused: " + (isSaid(trouble) ? trouble : "no quorum"));
-        } else {
-            add(troubles, "", trouble); // an observer records nothing, while pmxcfs serves
-        }
+        // With quorum, it is an observer that records nothing while pmxcfs serves.
+        String before = Boolean.FALSE.equals(quorate) ? "changes are refused: " : "";
+        fault().ifPresent(reason -> troubles.add(before + reason));
         // The reason for refused changes may quote the journal's error.
         if (journal != null
                 && isSaid(journal.lastError)

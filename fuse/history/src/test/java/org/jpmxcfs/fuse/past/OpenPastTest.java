@@ -294,7 +294,7 @@ class OpenPastTest {
                                     past,
                                     "firewall",
                                     past.timeline().lastIndex(),
-                                    past.locate(now).index(),
+                                    past.indexAt(now),
                                     Selection.ALL.path(),
                                     Long.MAX_VALUE,
                                     ProgressListener.NONE)

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cluster.stopped.ReplayCheck;
-import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastMoment;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
@@ -35,9 +35,9 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
      */
     record Written(Path path, OpenPast.Copied copied, List<String> warnings) {}
 
-    Written write(DataDirectory data, OpenPast past, Moment wanted, ProgressListener progress)
+    Written write(RecordingCheck recording, OpenPast past, Moment wanted, ProgressListener progress)
             throws IOException {
-        PastMoment moment = past.locate(wanted);
+        PastMoment moment = past.locate(wanted, recording);
         Moment entry = Moment.after(moment.index());
         OpenPast.Copied copied =
                 isDatabase
@@ -50,7 +50,7 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
                                 ? moment.warningsOfDirectory(treePath)
                                 : moment.warnings(treePath));
         if (treePath.isEmpty()) {
-            ReplayCheck.RECENT.difference(data, progress).ifPresent(warnings::add);
+            ReplayCheck.RECENT.difference(recording.data(), progress).ifPresent(warnings::add);
         }
         return new Written(path, copied, warnings);
     }

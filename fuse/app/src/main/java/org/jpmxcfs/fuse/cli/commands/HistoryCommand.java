@@ -227,6 +227,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                         } else {
                             printChanges(listing, treePath.name());
                         }
+                        progress.clear();
+                        history.warningOfList(Optional.ofNullable(until)).ifPresent(this::note);
                     });
         }
     }

@@ -119,7 +119,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
             RedactionSearch.Sought sought =
                     at == null
                             ? RedactionSearch.Sought.text(Names.ofText(text))
-                            : SoughtLines.linesOf(past, name, past.locate(at).index());
+                            : SoughtLines.linesOf(past, name, past.indexAt(at));
             String user = new AuthorText().user(Processes.self());
             String node = mount.status().daemon().node();
             found = RedactionSearch.of(past, name, sought, user, node, progress);

@@ -43,6 +43,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
@@ -349,13 +350,14 @@ public final class MountCommand extends PrintingCommand {
         DataDirectory data = DataDirOption.requireJournal(dataDir.orOfMount());
         Moment moment = NodeHistory.resolve(data, reading(), at);
         try (OpenPast open = OpenPast.of(data);
-                PastState then = pastState(open, moment)) {
+                PastState then = pastState(open, moment, NodeHistory.of(data).recording())) {
             serve(PastNode.start(config, then.tree()), config, stop, Optional::empty);
         }
     }
 
-    private PastState pastState(OpenPast open, Moment wanted) throws IOException {
-        PastMoment moment = open.locate(wanted);
+    private PastState pastState(OpenPast open, Moment wanted, RecordingCheck recording)
+            throws IOException {
+        PastMoment moment = open.locate(wanted, recording);
         moment.warningsOfDirectory("").forEach(this::note);
         try (ProgressLine progress = reading()) {
             return open.at(moment.index(), progress);

@@ -58,7 +58,8 @@ public final class ReplayCommand extends PrintingCommand {
         Moment moment = NodeHistory.resolve(data, reading(), to);
         try (OpenPast open = OpenPast.of(data);
                 ProgressLine progress = ProgressLine.on(err, "replaying the journal")) {
-            CopyTarget.Written written = target.write(data, open, moment, progress);
+            CopyTarget.Written written =
+                    target.write(NodeHistory.of(data).recording(), open, moment, progress);
             progress.clear();
             written.warnings().forEach(this::note);
             OpenPast.Copied copied = written.copied();

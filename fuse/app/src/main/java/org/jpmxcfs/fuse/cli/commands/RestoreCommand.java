@@ -183,7 +183,7 @@ public final class RestoreCommand extends PrintingCommand {
                                     past -> {
                                         Moment last = Moment.after(past.timeline().lastIndex());
                                         return target.write(
-                                                data,
+                                                history.recording(),
                                                 past,
                                                 wanted.orElse(last),
                                                 history.progress());

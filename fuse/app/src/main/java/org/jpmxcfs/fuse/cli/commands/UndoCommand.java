@@ -195,6 +195,7 @@ public final class UndoCommand extends PrintingCommand {
                 .coverage()
                 .caveat(ChangeQuery.of(Subject.OfPath.EVERYTHING, filter))
                 .ifPresent(this::note);
+        history.warningOfList(until).ifPresent(this::note);
         return filter;
     }
 

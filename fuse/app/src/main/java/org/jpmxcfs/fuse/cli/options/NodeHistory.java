@@ -32,7 +32,8 @@ public final class NodeHistory {
             hosted.get().requireOwn(data);
             return hosted.get().history();
         }
-        return HistoryService.ofCommand(data, () -> daemonOf(data));
+        AskedDaemon daemon = new AskedDaemon(data);
+        return HistoryService.ofCommand(data, daemon::viewKeeper, daemon::status);
     }
 
     /** Runs a query, and closes the line that shows its progress. */
@@ -52,26 +53,47 @@ public final class NodeHistory {
                 : read(data, progress, history -> history.resolve(moment));
     }
 
-    /** The daemon of a data directory, if it answers and can keep the view. */
-    private static Optional<HistoryView.Daemon> daemonOf(DataDirectory data) {
-        Optional<Path> point = DataDirLock.mountPoint(data);
-        if (point.isEmpty()) {
-            return Optional.empty();
+    /** The daemon of a data directory, as a command in a process of its own finds it. */
+    private static final class AskedDaemon {
+        private final DataDirectory data;
+        private volatile boolean isSilent; // so that a command waits for a hung daemon only once
+
+        AskedDaemon(DataDirectory data) {
+            this.data = data;
         }
-        try {
-            LiveMount mount = LiveMount.at(point.get());
-            NodeStatus status = mount.status();
-            NodeStatus.HistoryProcess process = status.historyProcess();
-            boolean hasFailed =
-                    process != null && process.processId() == 0 && !process.trouble().isEmpty();
-            boolean hasView =
-                    status.journal() != null
-                            && status.journal().viewTrouble() != null
-                            && Files.isSameFile(mount.data().path(), data.path());
-            return hasView && !hasFailed ? Optional.of(() -> update(mount)) : Optional.empty();
-        } catch (IOException deadOrHung) {
-            return Optional.empty();
+
+        Optional<NodeStatus> status() {
+            return isSilent ? Optional.empty() : ask().map(LiveMount::status);
         }
+
+        /** Empty unless it answers and can keep the view. */
+        Optional<HistoryView.Daemon> viewKeeper() {
+            return ask().filter(mount -> keepsView(mount.status()))
+                    .map(mount -> () -> update(mount));
+        }
+
+        private Optional<LiveMount> ask() {
+            isSilent = false;
+            Optional<Path> point = DataDirLock.mountPoint(data);
+            if (point.isEmpty()) {
+                return Optional.empty();
+            }
+            try {
+                LiveMount mount = LiveMount.at(point.get());
+                boolean isOwn = Files.isSameFile(mount.data().path(), data.path());
+                return isOwn ? Optional.of(mount) : Optional.empty();
+            } catch (IOException deadOrHung) {
+                isSilent = true;
+                return Optional.empty();
+            }
+        }
+    }
+
+    private static boolean keepsView(NodeStatus status) {
+        NodeStatus.HistoryProcess process = status.historyProcess();
+        boolean hasFailed =
+                process != null && process.processId() == 0 && !process.trouble().isEmpty();
+        return !hasFailed && status.journal() != null && status.journal().viewTrouble() != null;
     }
 
     /** Each try waits some seconds, and the daemon ends a process that never gets ready. */

@@ -54,7 +54,8 @@ record ViewEndpoints(ApiContext context) {
                         request.text("setting", TEXT_LENGTH_MAX),
                         request.text("search", TEXT_LENGTH_MAX),
                         false);
-        return ApiJson.answer(page(request, view, query));
+        List<String> warnings = history.warningOfList(request.moment("until")).stream().toList();
+        return ApiJson.answer(StatusJson.withWarnings(page(request, view, query), warnings));
     }
 
     private static ObjectNode page(ApiRequest request, HistoryView view, ChangeQuery query)

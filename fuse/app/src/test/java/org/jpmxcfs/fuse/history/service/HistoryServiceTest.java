@@ -55,7 +55,9 @@ class HistoryServiceTest {
         story = new ClusterStory(directory);
         story.save(DB, "memory: 512\n").later(ClusterStory.VIM).edit(DB, "512", "1024");
         story.view().close(); // leaves all pages in the main file
-        resident = HistoryService.resident(story.data, this::appliedIndex, index -> false);
+        resident =
+                HistoryService.resident(
+                        story.data, this::appliedIndex, index -> false, Optional::empty);
         resident.start();
         assertEquals(LINES, lines(resident));
     }
@@ -94,7 +96,9 @@ class HistoryServiceTest {
         resident.close();
         damageTable("texts");
 
-        assertEquals(LINES, lines(HistoryService.ofCommand(story.data, Optional::empty)));
+        assertEquals(
+                LINES,
+                lines(HistoryService.ofCommand(story.data, Optional::empty, Optional::empty)));
     }
 
     @Test
@@ -140,7 +144,8 @@ class HistoryServiceTest {
     @Test
     void shouldSayWhatAQueryWaitsForInsteadOfUsingUpItsTime() {
         try (HistoryService.Resident stalled =
-                HistoryService.resident(story.data, story::lastIndex, index -> false)) {
+                HistoryService.resident(
+                        story.data, story::lastIndex, index -> false, Optional::empty)) {
             IOException refusal =
                     assertThrows(
                             HistoryUnavailableException.Behind.class,
@@ -188,7 +193,8 @@ class HistoryServiceTest {
     }
 
     private HistoryService command() {
-        return HistoryService.ofCommand(story.data, () -> Optional.of(resident::updateView));
+        return HistoryService.ofCommand(
+                story.data, () -> Optional.of(resident::updateView), Optional::empty);
     }
 
     private void damageTable(String name) throws IOException {

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -40,7 +41,7 @@ final class FeedRaces {
 
     private final AtomicInteger applied = new AtomicInteger();
     private final HistoryService.Resident history =
-            HistoryService.resident(DATA, applied::get, index -> false);
+            HistoryService.resident(DATA, applied::get, index -> false, Optional::empty);
     private final OpenSecrets<Author> codes = OpenSecrets.ofCodes();
     private final Authenticator authenticator =
             new Authenticator(codes, new AccessTokens(null, InstantSource.system()), false);

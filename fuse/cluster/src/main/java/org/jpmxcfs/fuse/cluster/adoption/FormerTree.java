@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FileTree;
@@ -99,7 +101,10 @@ public record FormerTree(Tree tree, String place, List<String> warnings, Closeab
         long transfer =
                 ReadOnlyJournal.isIn(data.journal()) ? lastTransfer(data, node, progress) : 0;
         if (transfer > 0) {
-            return at(data, Moment.after(transfer - 1), progress);
+            return at(
+                    new RecordingCheck(data, Optional::empty),
+                    Moment.after(transfer - 1),
+                    progress);
         }
         List<Path> files = new ArrayList<>(putAsideIn(data));
         files.addAll(newestFirst(data.path().resolve("backup"), name -> name.endsWith(DUMP)));
@@ -135,11 +140,11 @@ public record FormerTree(Tree tree, String place, List<String> warnings, Closeab
                 .anyMatch(guest -> guest != null && guest.node().equals(node));
     }
 
-    public static FormerTree at(DataDirectory data, Moment moment, ProgressListener progress)
+    public static FormerTree at(RecordingCheck node, Moment moment, ProgressListener progress)
             throws IOException {
-        OpenPast past = OpenPast.of(data);
+        OpenPast past = OpenPast.of(node.data());
         try {
-            PastMoment located = past.locate(moment);
+            PastMoment located = past.locate(moment, node);
             PastState state = past.at(located.index(), progress);
             return new FormerTree(
                     state.tree(),

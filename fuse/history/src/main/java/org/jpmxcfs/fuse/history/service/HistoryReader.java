@@ -40,6 +40,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -85,6 +86,17 @@ public final class HistoryReader implements AutoCloseable {
         this.progress = progress;
     }
 
+    public RecordingCheck recording() {
+        return service.recording();
+    }
+
+    /** Why a list of changes may lack the newest ones; empty if it ends with a given change. */
+    public Optional<String> warningOfList(Optional<Moment> until) throws IOException {
+        return until.filter(end -> end.asTime().isEmpty()).isPresent()
+                ? Optional.empty()
+                : recording().warning();
+    }
+
     /** The periods that this history has not recorded, the oldest first. */
     public List<Coverage.Gap> gaps() throws IOException {
         return view().coverage().gaps();
@@ -110,7 +122,7 @@ public final class HistoryReader implements AutoCloseable {
     /** See {@link OpenPast#locate}. */
     public PastMoment locate(Moment moment) throws IOException {
         Moment resolved = resolve(moment);
-        return readPast(past -> past.locate(resolved));
+        return readPast(past -> past.locate(resolved, recording()));
     }
 
     public Optional<PastMoment> locate(Optional<Moment> moment) throws IOException {

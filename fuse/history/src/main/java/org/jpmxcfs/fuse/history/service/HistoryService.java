@@ -10,6 +10,8 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.history.view.ViewKeeper;
+import org.jpmxcfs.fuse.past.RecordingCheck;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.ViewProgress;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -64,9 +66,11 @@ public abstract sealed class HistoryService {
     }
 
     private final DataDirectory data;
+    private final RecordingCheck recording;
 
-    private HistoryService(DataDirectory data) {
+    private HistoryService(DataDirectory data, Supplier<Optional<NodeStatus>> status) {
         this.data = data;
+        this.recording = new RecordingCheck(data, status);
     }
 
     /**
@@ -75,20 +79,31 @@ public abstract sealed class HistoryService {
      * @param appliedIndex all entries up to it are final
      * @param hasLastingChangeAfter whether more than locks and the status of HA services has
      *     changed after an entry
+     * @param status asks the daemon; see {@link RecordingCheck}
      */
     public static Resident resident(
-            DataDirectory data, LongSupplier appliedIndex, LongPredicate hasLastingChangeAfter) {
-        return new Resident(data, appliedIndex, hasLastingChangeAfter);
+            DataDirectory data,
+            LongSupplier appliedIndex,
+            LongPredicate hasLastingChangeAfter,
+            Supplier<Optional<NodeStatus>> status) {
+        return new Resident(data, appliedIndex, hasLastingChangeAfter, status);
     }
 
     /**
      * The history for a command in a process of its own.
      *
      * @param daemon finds the process that maintains the view. Without one, the command does.
+     * @param status asks the daemon; see {@link RecordingCheck}
      */
     public static HistoryService ofCommand(
-            DataDirectory data, Supplier<Optional<HistoryView.Daemon>> daemon) {
-        return new OfCommand(data, daemon);
+            DataDirectory data,
+            Supplier<Optional<HistoryView.Daemon>> daemon,
+            Supplier<Optional<NodeStatus>> status) {
+        return new OfCommand(data, daemon, status);
+    }
+
+    public final RecordingCheck recording() {
+        return recording;
     }
 
     public final DataDirectory data() {
@@ -152,8 +167,9 @@ public abstract sealed class HistoryService {
         private Resident(
                 DataDirectory data,
                 LongSupplier appliedIndex,
-                LongPredicate hasLastingChangeAfter) {
-            super(data);
+                LongPredicate hasLastingChangeAfter,
+                Supplier<Optional<NodeStatus>> status) {
+            super(data, status);
             follower = new JournalFollower(data, appliedIndex);
             keeper = new ViewKeeper(data, follower, appliedIndex, hasLastingChangeAfter);
             cache = new HistoryCache(data, appliedIndex, HistoryCache.Limits.DEFAULT);
@@ -208,8 +224,11 @@ public abstract sealed class HistoryService {
     private static final class OfCommand extends HistoryService {
         private final Supplier<Optional<HistoryView.Daemon>> daemon;
 
-        OfCommand(DataDirectory data, Supplier<Optional<HistoryView.Daemon>> daemon) {
-            super(data);
+        OfCommand(
+                DataDirectory data,
+                Supplier<Optional<HistoryView.Daemon>> daemon,
+                Supplier<Optional<NodeStatus>> status) {
+            super(data, status);
             this.daemon = daemon;
         }
 

@@ -285,7 +285,8 @@ class AlertMailTest {
                         wanted,
                         new AlertMail.Source(
                                 "node1",
-                                HistoryService.ofCommand(story.data, Optional::empty),
+                                HistoryService.ofCommand(
+                                        story.data, Optional::empty, Optional::empty),
                                 story::lastIndex,
                                 index -> story.lastIndex() > index,
                                 story.lastIndex()),

@@ -271,7 +271,7 @@ class DailyMailTest {
 
         @Override
         public HistoryService history() {
-            return HistoryService.ofCommand(data, Optional::empty);
+            return HistoryService.ofCommand(data, Optional::empty, Optional::empty);
         }
 
         @Override

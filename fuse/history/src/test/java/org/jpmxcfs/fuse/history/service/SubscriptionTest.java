@@ -34,7 +34,7 @@ class SubscriptionTest {
     void createGuest() throws IOException {
         story = new ClusterStory(directory);
         story.makeBase();
-        history = HistoryService.ofCommand(story.data, Optional::empty);
+        history = HistoryService.ofCommand(story.data, Optional::empty, Optional::empty);
         restart();
         story.save(DB, "memory: 512\nname: db\n");
         assertEquals(List.of(CREATED), linesAfter(2));

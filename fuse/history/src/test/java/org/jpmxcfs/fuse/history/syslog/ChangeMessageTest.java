@@ -209,7 +209,7 @@ class ChangeMessageTest {
     }
 
     private static List<String> messagesOfNewest(ClusterStory story) throws IOException {
-        return HistoryService.ofCommand(story.data, Optional::empty)
+        return HistoryService.ofCommand(story.data, Optional::empty, Optional::empty)
                 .read(
                         ProgressListener.NONE,
                         history -> {

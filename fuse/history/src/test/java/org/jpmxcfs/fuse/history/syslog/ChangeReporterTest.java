@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -341,7 +342,7 @@ class ChangeReporterTest {
 
     private void start() throws IOException {
         LongSupplier applied = () -> node.materializer.tree().appliedIndex();
-        history = HistoryService.resident(node.data(), applied, index -> true);
+        history = HistoryService.resident(node.data(), applied, index -> true, Optional::empty);
         history.start();
         Subscription subscription =
                 new Subscription(

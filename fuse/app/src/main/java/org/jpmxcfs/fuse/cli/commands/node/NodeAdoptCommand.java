@@ -146,7 +146,7 @@ final class NodeAdoptCommand extends PrintingCommand {
             }
             return at != null
                     ? FormerTree.at(
-                            mount.data(),
+                            NodeHistory.of(mount.data()).recording(),
                             NodeHistory.resolve(mount.data(), reading(), at),
                             progress)
                     : FormerTree.find(mount.data(), node, progress);

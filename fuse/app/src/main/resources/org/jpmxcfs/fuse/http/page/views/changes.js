@@ -55,7 +55,7 @@ export function openChanges(place, signal) {
     try {
       const page = await renewed(route);
       const blame = route.guest && await ask('blame', { guest: route.guest, at: route.until }, signal);
-      takeIfCurrent({ ...(known.isExtended ? joined(page, known) : page), unsearched: page.unsearched, blame, refusal: '' });
+      takeIfCurrent({ ...(known.isExtended ? joined(page, known) : page), unsearched: page.unsearched, warnings: page.warnings, blame, refusal: '' });
     } catch (problem) {
       if (UNUSABLE.includes(problem.status)) {
         takeIfCurrent({ changes: [], next: null, unsearched: undefined, blame: undefined, refusal: problem.message });
@@ -110,7 +110,7 @@ function showFilters(place, route) {
   }
 }
 
-function page({ route, changes, next, unsearched, blame, refusal, lines }, on) {
+function page({ route, changes, next, unsearched, warnings = [], blame, refusal, lines }, on) {
   const field = (name, label, hint) => html`
     <label>${label} <input type="search" name=${name} placeholder=${hint} value=${route[name] ?? ''} @input=${on[name]}></label>`;
   return html`
@@ -124,6 +124,7 @@ function page({ route, changes, next, unsearched, blame, refusal, lines }, on) {
           ${field('by', 'By', 'user, program')}
           <label>Until <input type="datetime-local" value=${route.until ? localTime(route.until) : ''} @change=${on.until}></label>
         </div>
+        ${warnings.map(warning => html`<p class="notice bad">${warning}</p>`)}
         ${unsearched ? html`<p class="quiet">${unsearched}</p>` : nothing}
         ${listed(changes, changeList, refusal || 'No such change is recorded.')}
         ${next ? html`<button class="more" @click=${on.more}>Older</button>` : nothing}

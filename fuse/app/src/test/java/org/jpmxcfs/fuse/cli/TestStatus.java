@@ -1,0 +1,31 @@
+package org.jpmxcfs.fuse.cli;
+
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.OrderStatus;
+
+/** The status of a daemon, as far as it tells whether the node records. */
+final class TestStatus {
+    private TestStatus() {}
+
+    static NodeStatus of(OrderStatus.Mode mode, boolean isQuorate, String trouble) {
+        return new NodeStatus(
+                null,
+                null,
+                isQuorate,
+                trouble,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                OrderStatus.alone(mode));
+    }
+}
