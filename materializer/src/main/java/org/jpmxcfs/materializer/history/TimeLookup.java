@@ -42,10 +42,10 @@ final class TimeLookup {
      * @param futureMillis from when on an entry is dated by a wrong clock
      * @param lastIndex the last entry that counts; never less than in an earlier call
      */
-    long find(long timeMillis, long futureMillis, long lastIndex) throws IOException {
+    EntryAtTime find(long timeMillis, long futureMillis, long lastIndex) throws IOException {
         OptionalLong inOrder = findInOrder(timeMillis, futureMillis, lastIndex);
         return inOrder.isPresent()
-                ? inOrder.getAsLong()
+                ? new EntryAtTime(inOrder.getAsLong(), false)
                 : search(timeMillis, futureMillis, lastIndex);
     }
 
@@ -114,7 +114,7 @@ final class TimeLookup {
     }
 
     /** As {@link #find}, whatever the clocks did. */
-    long search(long timeMillis, long futureMillis, long lastIndex) throws IOException {
+    EntryAtTime search(long timeMillis, long futureMillis, long lastIndex) throws IOException {
         TimeSearch search = new TimeSearch(timeMillis, futureMillis);
         IndexPart older = null; // the last one that ends before the time
         int left = PARTS_BEHIND_TIME;
@@ -131,7 +131,7 @@ final class TimeLookup {
         if (!search.isPassed() || left > 0) {
             add(search, firstUnindexed, lastIndex);
         }
-        return search.found();
+        return search.result();
     }
 
     private void add(TimeSearch search, IndexPart part) throws IOException {

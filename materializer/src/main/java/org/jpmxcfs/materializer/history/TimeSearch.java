@@ -10,6 +10,8 @@ import java.util.Map;
  * wrong: ahead since its start, if all entries since then are later than the next one, otherwise
  * behind. What remains shows where each node's clock has passed the time. If the nodes differ, most
  * of them are right.
+ *
+ * <p>That is a guess wherever times go back around the wanted one, so the result says so.
  */
 final class TimeSearch {
     /** The result if all entries are newer. */
@@ -19,12 +21,18 @@ final class TimeSearch {
     static final long SKEW_MILLIS_MAX = 10_000;
 
     /** A change may wait for so long before it is ordered, and keeps its time. */
-    private static final long WAIT_MILLIS_MAX = 120_000;
+    static final long WAIT_MILLIS_MAX = 120_000;
+
+    /** A clock that shows a time so far from the wanted one says nothing about that. */
+    private static final long NEAR_MILLIS = 86_400_000;
 
     private final long timeMillis;
     private final long futureMillis;
     private final Map<Integer, Clock> clocks = new HashMap<>(); // by node
     private long lastBefore = NONE; // newest entry at the time or before it
+    private long newestMillis = Long.MIN_VALUE; // of any node
+    private long passedMillis = NONE; // of the first newer entry after `lastBefore`
+    private long lastContradiction = NONE; // newest entry whose time goes back around the time
 
     /** What the entries of one node say. */
     private static final class Clock {
@@ -86,11 +94,26 @@ final class TimeSearch {
     /** Takes the next entry. Each start of this node begins a segment. */
     void add(long index, int node, long entryMillis, long segment) {
         Clock clock = clocks.computeIfAbsent(node, n -> new Clock());
-        if (entryMillis >= futureMillis || !clock.accept(index, entryMillis, segment)) {
+        if (entryMillis >= futureMillis) {
             return;
+        }
+        boolean goesFarBack = entryMillis + NEAR_MILLIS < clock.lastMillis;
+        boolean isAccepted = clock.accept(index, entryMillis, segment);
+        // A start with a clock that was days ahead must not put all those days in doubt.
+        newestMillis =
+                goesFarBack && isAccepted ? entryMillis : Math.max(newestMillis, entryMillis);
+        if (contradictsOrder(entryMillis)) {
+            lastContradiction = index;
+        }
+        if (!isAccepted) {
+            return;
+        }
+        if (entryMillis > timeMillis && passedMillis == NONE) {
+            passedMillis = entryMillis;
         }
         if (entryMillis <= timeMillis) {
             lastBefore = index;
+            passedMillis = NONE;
         } else if (clock.after == Long.MAX_VALUE) {
             clock.after = index;
             clock.lastBefore = lastBefore;
@@ -101,6 +124,24 @@ final class TimeSearch {
         if (entryMillis - SKEW_MILLIS_MAX > timeMillis) {
             clock.surelyAfter = Math.min(clock.surelyAfter, index);
         }
+    }
+
+    /**
+     * Whether an entry is so much older than an earlier one that the time may be on either side.
+     */
+    private boolean contradictsOrder(long entryMillis) {
+        if (entryMillis > timeMillis) {
+            return entryMillis + WAIT_MILLIS_MAX < passedMillis
+                    && entryMillis - timeMillis < NEAR_MILLIS;
+        }
+        return entryMillis + WAIT_MILLIS_MAX < newestMillis
+                && (passedMillis == NONE || timeMillis - entryMillis < NEAR_MILLIS);
+    }
+
+    /** What {@link #found} gives, and whether that is a guess. */
+    EntryAtTime result() {
+        long index = found();
+        return new EntryAtTime(index, lastContradiction != NONE && lastContradiction >= index);
     }
 
     /** The last entry at the time, or {@link #NONE}. */

@@ -183,20 +183,43 @@ public final class Timeline implements AutoCloseable {
 
     /** Index of the last entry at a time, also if clocks of some nodes were wrong. */
     public long indexAt(long timeMillis) throws IOException {
-        long future = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(1); // by any good clock
+        return entryAt(timeMillis).index();
+    }
+
+    /** As {@link #indexAt}, and tells whether the clocks leave a doubt. */
+    public EntryAtTime entryAt(long timeMillis) throws IOException {
+        long nowMillis = System.currentTimeMillis();
+        long future = nowMillis + TimeUnit.DAYS.toMillis(1); // by any good clock
         if (timeMillis >= future && lastIndex > baseIndex) {
-            return lastIndex;
+            return new EntryAtTime(lastIndex, false);
         }
-        long found = times.find(timeMillis, future, lastIndex);
-        if (found <= baseIndex && archive != null) {
-            found = Math.min(baseIndex, archive.times.find(timeMillis, future, baseIndex));
+        EntryAtTime found = times.find(timeMillis, future, lastIndex);
+        if (found.index() <= baseIndex && archive != null) {
+            EntryAtTime archived = archive.times.find(timeMillis, future, baseIndex);
+            found =
+                    new EntryAtTime(
+                            Math.min(baseIndex, archived.index()),
+                            found.isUncertain() || archived.isUncertain());
         }
-        if (found <= baseIndex()) {
+        if (found.index() <= baseIndex()) {
             throw new UserException(
                     "%s: give a later time, or %d for its oldest entry"
                             .formatted(describeBeginning(), baseIndex()));
         }
-        return found;
+        // No entry needs to follow a step of the clock, so the present time is evidence, too.
+        return isNextNewer(found.index(), nowMillis + TimeSearch.WAIT_MILLIS_MAX)
+                ? new EntryAtTime(found.index(), true)
+                : found;
+    }
+
+    private boolean isNextNewer(long index, long timeMillis) throws IOException {
+        if (index == lastIndex) {
+            return false;
+        }
+        try (JournalReader reader = entriesFrom(index + 1)) {
+            Entry next = reader.next();
+            return next != null && next.timeMillis() > timeMillis;
+        }
     }
 
     private String describeBeginning() throws IOException {

@@ -53,16 +53,21 @@ class TimeLookupTest {
         write(entry -> random.nextInt(9_000));
         CountedEntries counted = new CountedEntries(entries());
         TimeLookup lookup = lookup(counted, 0);
-        assertEquals(ENTRIES, lookup.find(FUTURE - 1, FUTURE, ENTRIES)); // reads the unindexed ones
+        assertEquals(
+                ENTRIES,
+                lookup.find(FUTURE - 1, FUTURE, ENTRIES).index()); // reads the unindexed ones
 
         for (int i = 0; i < 50; i++) {
             long time = anyTime();
             int before = counted.count();
-            long found = lookup.find(time, FUTURE, ENTRIES);
+            long found = lookup.find(time, FUTURE, ENTRIES).index();
             int read = counted.count() - before;
 
             assertTrue(read <= TimeSpan.MARK_EVERY_ENTRIES + 1, read + " entries, seed " + seed);
-            assertEquals(Math.max(0, lookup.search(time, FUTURE, ENTRIES)), found, "seed " + seed);
+            assertEquals(
+                    Math.max(0, lookup.search(time, FUTURE, ENTRIES).index()),
+                    found,
+                    "seed " + seed);
         }
     }
 
@@ -83,8 +88,8 @@ class TimeLookupTest {
         for (int i = 0; i < 100; i++) {
             long time = anyTime();
             assertEquals(
-                    Math.max(base, lookup.search(time, FUTURE, ENTRIES)),
-                    Math.max(base, lookup.find(time, FUTURE, ENTRIES)),
+                    Math.max(base, lookup.search(time, FUTURE, ENTRIES).index()),
+                    Math.max(base, lookup.find(time, FUTURE, ENTRIES).index()),
                     "seed " + seed);
         }
     }
@@ -103,7 +108,7 @@ class TimeLookupTest {
         HistoryIndex index = HistoryIndex.open(HistoryIndex.in(dir), journal.id(), entries, 0);
 
         // when
-        long found = new TimeLookup(entries, index, 0).find(5 * hour, FUTURE, 3);
+        long found = new TimeLookup(entries, index, 0).find(5 * hour, FUTURE, 3).index();
 
         // then
         assertEquals(1, found);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,38 @@ class TimeSearchTest {
 
         // when, then
         assertEquals(6, find(40));
+    }
+
+    @Test
+    void shouldDoubtOnlyTheTimesAroundAClockThatWasSetBack() {
+        // given
+        write(1, 1, 0, 0, 10, 20);
+        write(1, 1, 10 * MINUTE, 21);
+        write(1, 1, 0, 22, 40, 50);
+
+        // when, then
+        assertEquals(
+                List.of(false, true, true, true, false),
+                Stream.of(15.0, 21.5, 25.0, 35.0, 45.0).map(this::isUncertain).toList());
+    }
+
+    @Test
+    void shouldDoubtOnlyTheMinutesOfAStartWithAWrongClock() {
+        // given
+        write(1, 1, 0, 0, 10);
+        write(1, 2, YEAR, 20);
+        write(1, 2, 0, 22, 30, 35);
+        write(1, 3, -YEAR, 40);
+        write(1, 3, 0, 42, 50);
+
+        // when, then
+        assertEquals(
+                List.of(false, true, false, true, false),
+                Stream.of(5.0, 21.0, 25.0, 41.0, 45.0).map(this::isUncertain).toList());
+    }
+
+    private boolean isUncertain(double minute) {
+        return search(START + (long) (minute * MINUTE), START + 2 * YEAR).result().isUncertain();
     }
 
     @Test
@@ -167,11 +200,15 @@ class TimeSearchTest {
     }
 
     private long find(long timeMillis, long futureMillis) {
+        return search(timeMillis, futureMillis).found();
+    }
+
+    private TimeSearch search(long timeMillis, long futureMillis) {
         TimeSearch search = new TimeSearch(timeMillis, futureMillis);
         for (int i = 0; i < entries.size(); i++) {
             Dated entry = entries.get(i);
             search.add(i + 1, entry.node, entry.entryMillis, entry.segment);
         }
-        return search.found();
+        return search;
     }
 }

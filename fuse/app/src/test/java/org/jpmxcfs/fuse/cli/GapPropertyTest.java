@@ -28,18 +28,20 @@ import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random outages and damage: each answer about the past agrees with an independent record of what
- * was served, or names its gap. {@code -Dgap.seeds=N} sets the number of seeds, and {@code
- * -Dgap.first=N} the first.
+ * Random outages, damage and steps of a clock: each answer about the past agrees with an
+ * independent record of what was served, or names its gap or the clock. {@code -Dgap.seeds=N} sets
+ * the number of seeds, and {@code -Dgap.first=N} the first.
  */
 @Tag("slow")
 class GapPropertyTest {
     private static final List<Integer> IDS = List.of(100, 101, 102);
     private static final int MOMENTS_OF_EACH_KIND = 5;
-    private static final Pattern GAP = Pattern.compile("\\bgap\\b|removed from the history");
+    private static final Pattern GAP =
+            Pattern.compile("\\bgap\\b|removed from the history|a clock was");
     private static final Pattern ABSENT = Pattern.compile("was not there|did not exist");
     private static final Pattern ROW =
             Pattern.compile("(?m)^ *(\\d+)  [a-z]{8}  .*?  vm (\\d+) +(.*)$");
@@ -102,6 +104,49 @@ class GapPropertyTest {
         } catch (AssertionError violated) {
             throw new AssertionError(
                     "seed %d: %s%n%s".formatted(seed, violated.getMessage(), node), violated);
+        }
+    }
+
+    @ParameterizedTest(name = "a clock {0} s ahead on node {1}")
+    @CsvSource({"500, 0", "-500, 0", "500, 2", "-500, 2"})
+    void shouldAnswerWithWhatWasServedOrNameTheClock(long errorSeconds, int wrongNode)
+            throws IOException {
+        long seed = TestSeed.get();
+        random = new Random(seed);
+        try (InterruptedNode stepped = new InterruptedNode(directory)) {
+            node = stepped;
+            node.save(IDS.get(0));
+            Instant longBefore = node.now();
+            node.idle(2 * 86_400);
+            node.save(IDS.get(0));
+            actOn(0, 0);
+            actOn(wrongNode, errorSeconds);
+            actOn(0, 0);
+            node.save(IDS.get(0));
+            judge(new Question("now", node.servedAt(node.now()), false));
+            node.idle(3_600);
+            node.save(IDS.get(0));
+
+            for (Instant time : times) {
+                judgeQuery(new Question(time.toString(), node.servedAt(time), true));
+            }
+            Instant any = anyOf(times);
+            judge(new Question(any.toString(), node.servedAt(any), true));
+            judgeQuery(new Question(node.now().toString(), node.servedAt(node.now()), false));
+            judgeQuery(new Question(longBefore.toString(), node.servedAt(longBefore), false));
+        } catch (AssertionError violated) {
+            throw new AssertionError(
+                    "seed %d: %s%n%s".formatted(seed, violated.getMessage(), node), violated);
+        }
+    }
+
+    /** Begins with a save, so that the clock leaves a trace. */
+    private void actOn(int nodeId, long errorSeconds) throws IOException {
+        node.writeOn(nodeId, errorSeconds);
+        node.save(anyOf(IDS));
+        times.add(node.now());
+        for (int left = random.nextInt(4); left > 0; left--) {
+            act();
         }
     }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -117,6 +118,18 @@ class GapTest {
         try (OpenPast past = OpenPast.of(node.data())) {
             return past.locate(Moment.at(time), recording).warnings(GUEST);
         }
+    }
+
+    @Test
+    void shouldTakeTheNewestEntryForNowAlthoughTheClockWasAhead() throws IOException {
+        node.writeOn(0, Duration.between(node.now(), Instant.now()).toSeconds() + 3_600);
+        int newest = node.save(100);
+
+        CommandRun now = run("show", GUEST, "--at=now");
+        assertEquals("memory: %d\n".formatted(newest), now.out());
+        assertEquals("", now.err());
+        assertTrue(run("history", "--until=now").out().contains("-> " + newest));
+        assertWarns("a clock was set back", run("show", GUEST, "--at=-1s", "--json"));
     }
 
     @Test

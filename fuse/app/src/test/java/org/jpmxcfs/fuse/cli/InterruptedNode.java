@@ -60,6 +60,8 @@ public final class InterruptedNode implements AutoCloseable {
     private final NavigableMap<Long, Boolean> endsOutageByMillis = new TreeMap<>(); // or is a write
     private final List<String> story = new ArrayList<>();
     private long nowMillis = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+    private long clockErrorMillis; // of the node that writes
+    private int writer;
     private int lastMemory = 1_000;
     private StoredNode node;
     private StoredNode server; // gets the writes: the node, or another program during an outage
@@ -132,6 +134,17 @@ public final class InterruptedNode implements AutoCloseable {
             append(node, new Mutation.LogMessage(6, 1, "n1", "root@pam", "pvedaemon", "a line"));
             pass("log");
         }
+    }
+
+    /** Lets a node make the next changes, whose clock is ahead by some seconds, or behind. */
+    void writeOn(int nodeId, long errorSeconds) {
+        story.add("node %d writes, with an error of %d s".formatted(nodeId, errorSeconds));
+        writer = nodeId;
+        clockErrorMillis = errorSeconds * 1_000;
+    }
+
+    void idle(long seconds) {
+        nowMillis += seconds * 1_000;
     }
 
     boolean has(int id) {
@@ -246,7 +259,15 @@ public final class InterruptedNode implements AutoCloseable {
 
     private void append(StoredNode target, Mutation mutation) throws IOException {
         Author by = mutation instanceof Transfer ? Author.UNKNOWN : ADMIN;
-        Entry entry = new Entry(target.lastIndex() + 1, 0, 0, 0, nowMillis, by, mutation);
+        Entry entry =
+                new Entry(
+                        target.lastIndex() + 1,
+                        0,
+                        writer,
+                        0,
+                        nowMillis + clockErrorMillis,
+                        by,
+                        mutation);
         target.journal.append(entry);
         assertTrue(target.materializer.apply(entry).isDone(), entry::toString);
     }

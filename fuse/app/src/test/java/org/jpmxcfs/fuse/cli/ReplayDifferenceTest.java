@@ -159,7 +159,8 @@ class ReplayDifferenceTest {
     private void assertNoDifference() {
         CommandRun verify = CommandRun.on(data, "journal", "verify");
         assertEquals(new CommandRun(0, data.journal() + ": intact\n", ""), verify);
-        assertEquals("", replay().err());
+        CommandRun replay = replay();
+        assertFalse(replay.err().contains(DIFFERENCE), replay::toString);
     }
 
     private CommandRun replay() {

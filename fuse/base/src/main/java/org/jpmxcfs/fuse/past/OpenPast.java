@@ -70,7 +70,7 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
 
     /** As {@link #locate}, for a caller that shows no warnings. */
     public long indexAt(Moment moment) throws IOException {
-        return PastMoment.indexAt(timeline, moment);
+        return PastMoment.entryAt(timeline, moment).index();
     }
 
     public PastState at(Moment moment, ProgressListener progress) throws IOException {

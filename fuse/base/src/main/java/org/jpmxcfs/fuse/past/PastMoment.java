@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.history.EntryAtTime;
 import org.jpmxcfs.materializer.history.Timeline;
 
 /**
@@ -19,13 +20,17 @@ import org.jpmxcfs.materializer.history.Timeline;
  *   <li>A moment outside the history, or among entries that were lost, is refused.
  *   <li>A time whose writes were never recorded gets the state before that gap, with a warning.
  *       Such a gap reaches back to the last recorded write, so the state is often the wanted one.
+ *   <li>A time around a step of a clock gets the likeliest state, with a warning.
  *   <li>A state from the archive lacks HA's status, which matters only for a directory.
  * </ul>
  */
 public final class PastMoment {
     private static final int NAMED_PATHS_MAX = 5;
 
+    private static final String WRONG_CLOCK = "a clock was set back or wrong around the given time";
+
     private final long index;
+    private final boolean hasWrongClock;
     private final boolean isArchived;
     private final Optional<UnrecordedPeriod> gap;
 
@@ -35,35 +40,41 @@ public final class PastMoment {
         T run() throws IOException;
     }
 
-    private PastMoment(long index, boolean isArchived, Optional<UnrecordedPeriod> gap) {
+    private PastMoment(
+            long index, boolean hasWrongClock, boolean isArchived, Optional<UnrecordedPeriod> gap) {
         this.index = index;
+        this.hasWrongClock = hasWrongClock;
         this.isArchived = isArchived;
         this.gap = gap;
     }
 
     static PastMoment of(Timeline timeline, Moment moment, RecordingCheck recording)
             throws IOException {
-        long index = indexAt(timeline, moment);
+        EntryAtTime entry = entryAt(timeline, moment);
+        long index = entry.index();
         Optional<UnrecordedPeriod> gap =
                 moment.asTime().isEmpty()
                         ? Optional.empty()
                         : UnrecordedPeriod.at(
                                 timeline, index, moment.asTime().get().toEpochMilli(), recording);
-        return new PastMoment(index, timeline.isArchived(index), gap);
+        // The transfers that end a gap keep the times of their changes, and so go back, too.
+        boolean hasEndedGap = gap.filter(period -> period.toMillis().isPresent()).isPresent();
+        return new PastMoment(
+                index, entry.isUncertain() && !hasEndedGap, timeline.isArchived(index), gap);
     }
 
-    static long indexAt(Timeline timeline, Moment moment) throws IOException {
-        if (moment.asTime().isEmpty()) {
-            long index = moment.asIndex().orElseThrow();
+    static EntryAtTime entryAt(Timeline timeline, Moment moment) throws IOException {
+        if (moment.isNow() || moment.asTime().isEmpty()) {
+            long index = moment.isNow() ? timeline.lastIndex() : moment.asIndex().orElseThrow();
             timeline.requireKnown(index);
-            return index;
+            return new EntryAtTime(index, false);
         }
-        long index = timeline.indexAt(moment.asTime().get().toEpochMilli());
-        timeline.requireKnown(index);
-        if (index < timeline.lastIndex()) {
-            timeline.requireKnown(index + 1); // lost entries have the time of their end
+        EntryAtTime entry = timeline.entryAt(moment.asTime().get().toEpochMilli());
+        timeline.requireKnown(entry.index());
+        if (entry.index() < timeline.lastIndex()) {
+            timeline.requireKnown(entry.index() + 1); // lost entries have the time of their end
         }
-        return index;
+        return entry;
     }
 
     /** The last recorded entry at this moment. */
@@ -87,14 +98,18 @@ public final class PastMoment {
 
     /** The same for a user who may not learn the names of all files. */
     public List<String> warnings(String path, Predicate<String> maySee) {
-        return gap
-                .filter(period -> !period.unchangedFiles().contains(path))
-                .map(
-                        period ->
-                                "%s, so the state before the gap is used%s"
-                                        .formatted(describe(period), changes(period, path, maySee)))
-                .stream()
-                .toList();
+        List<String> warnings = new ArrayList<>();
+        if (gap.isPresent() && !gap.get().unchangedFiles().contains(path)) {
+            warnings.add(
+                    "%s, so the state before the gap is used%s"
+                            .formatted(describe(gap.get()), changes(gap.get(), path, maySee)));
+        }
+        if (hasWrongClock) {
+            warnings.add(
+                    "%s, so the state after entry %d may be that of another time; give a change ID from 'jpmxcfs history' instead"
+                            .formatted(WRONG_CLOCK, index));
+        }
+        return warnings;
     }
 
     /** As {@link #warnings(String)}, for a directory with all its files, including HA's. */
@@ -108,18 +123,18 @@ public final class PastMoment {
         return warnings;
     }
 
-    /** Runs a reading. If that misses a file that may have existed in the gap, names the gap. */
+    /** Runs a reading. If that misses a file that may have existed, names the gap or the clock. */
     public <T> T read(Reading<T> reading) throws IOException {
         try {
             return reading.run();
         } catch (NotThereException missing) {
-            throw gap.map(
-                            period ->
-                                    describe(period)
-                                            + ", and before the gap "
-                                            + missing.getMessage())
-                    .map(NotThereException::new)
-                    .orElse(missing);
+            if (gap.isPresent()) {
+                throw new NotThereException(
+                        describe(gap.get()) + ", and before the gap " + missing.getMessage());
+            }
+            throw hasWrongClock
+                    ? new NotThereException(WRONG_CLOCK + ", and " + missing.getMessage())
+                    : missing;
         }
     }
 

@@ -70,8 +70,12 @@ public record TimeText(InstantSource clock, ZoneId zone) {
                 .orElse(last);
     }
 
+    static boolean isNow(String text) {
+        return text.strip().equalsIgnoreCase("now");
+    }
+
     private static Optional<Instant> ago(String text, ZonedDateTime now) {
-        if (text.equalsIgnoreCase("now")) {
+        if (isNow(text)) {
             return Optional.of(now.toInstant());
         }
         String duration =

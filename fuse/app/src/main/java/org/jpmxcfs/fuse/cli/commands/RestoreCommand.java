@@ -178,7 +178,10 @@ public final class RestoreCommand extends PrintingCommand {
                         reading(),
                         history -> {
                             CopyTarget target = CopyTarget.of(into, resolved(given, history));
-                            Optional<Moment> wanted = history.resolve(Optional.ofNullable(at));
+                            Optional<Moment> wanted =
+                                    at == null
+                                            ? Optional.empty()
+                                            : Optional.of(history.resolve(at));
                             return history.readPast(
                                     past -> {
                                         Moment last = Moment.after(past.timeline().lastIndex());

@@ -20,7 +20,7 @@ public final class PeriodEnd {
      * @param notes gets a sentence if the period is empty
      */
     public static Moment of(CommandSpec spec, Moment since, Moment until, Consumer<String> notes) {
-        if (since == null || until == null) {
+        if (since == null || until == null || until.isNow()) {
             return until;
         }
         if (since.asTime().isPresent() && until.asTime().isPresent()) {

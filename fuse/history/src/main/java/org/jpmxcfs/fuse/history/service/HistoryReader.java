@@ -190,7 +190,11 @@ public final class HistoryReader implements AutoCloseable {
                 : moment;
     }
 
+    /** The same for an end of a period. Lists compare times, so {@code now} becomes an entry. */
     public Optional<Moment> resolve(Optional<Moment> moment) throws IOException {
+        if (moment.filter(Moment::isNow).isPresent()) {
+            return Optional.of(readPast(past -> Moment.after(past.timeline().lastIndex())));
+        }
         return moment.isPresent() ? Optional.of(resolve(moment.get())) : moment;
     }
 
