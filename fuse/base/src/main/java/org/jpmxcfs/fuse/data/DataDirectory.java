@@ -285,6 +285,11 @@ public record DataDirectory(Path path) {
         return path.resolve(".observer");
     }
 
+    /** Exists from a {@link PlannedStop} of an observer until its next start. */
+    Path plannedStopNote() {
+        return path.resolve(".planned-stop");
+    }
+
     /** The limits of the history that were last in force; missing for the default ones. */
     public Path historyLimits() {
         return path.resolve("history-limits");

@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.fuse.testing.Until;
@@ -191,6 +192,31 @@ class ObservedNodeTest {
 
         // then
         awaitEquality();
+    }
+
+    @Test
+    void shouldNameAPlannedStopUntilTheFirstOrdinaryChange() throws Exception {
+        // given
+        long merged = peer.create(0, "merged");
+        long later = peer.create(0, "later");
+        awaitEquality();
+        observer.close();
+        PlannedStop.note(node.data(), Instant.now());
+        peer.create(0, "missed");
+
+        // when
+        begin();
+        peer.jump(peer.version() + 5, merged);
+        awaitEquality();
+        peer.create(0, "ordinary");
+        peer.jump(peer.version() + 5, later);
+        awaitEquality();
+
+        // then
+        String steps = history("--steps");
+        assertEquals(
+                2, steps.lines().filter(line -> line.contains(PlannedStop.REASON)).count(), steps);
+        assertTrue(steps.contains("several changes at once"), steps);
     }
 
     @Test

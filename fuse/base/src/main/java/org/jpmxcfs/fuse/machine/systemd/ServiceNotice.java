@@ -49,8 +49,11 @@ public final class ServiceNotice {
      * that a program of another service has started, may run beside it.
      */
     public static boolean isService() {
-        return System.getenv(SOCKET_VARIABLE) != null
-                && ServiceUnit.runs(ServiceUnit.NAME, ProcessHandle.current().pid());
+        return isOf(ServiceUnit.NAME);
+    }
+
+    static boolean isOf(String unit) {
+        return isAwaited() && ServiceUnit.runs(unit, ProcessHandle.current().pid());
     }
 
     /**

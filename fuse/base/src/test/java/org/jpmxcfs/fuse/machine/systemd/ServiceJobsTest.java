@@ -27,6 +27,25 @@ class ServiceJobsTest {
     }
 
     @Test
+    void shouldTakeOnlyARestartOrAStopWithPmxcfsForAPlannedStopOfTheObserver() {
+        String stop = "1 jpmxcfs-observe.service stop running\n";
+        String ofPmxcfs = "2 pve-cluster.service stop waiting";
+
+        assertTrue(ServiceJobs.of(stop.replace("stop", "restart")).hasPlannedObserverStop());
+        assertTrue(ServiceJobs.of(stop + ofPmxcfs).hasPlannedObserverStop());
+        assertFalse(ServiceJobs.of(stop).hasPlannedObserverStop());
+        assertFalse(ServiceJobs.of(ofPmxcfs).hasPlannedObserverStop());
+    }
+
+    @Test
+    void shouldNoticeThatAllOtherJobsWait() {
+        String waiting = "1 jpmxcfs-observe.service stop running\n2 pvedaemon.service stop waiting";
+
+        assertFalse(ServiceJobs.of(waiting).isRunningBeside(ServiceUnit.OBSERVER));
+        assertTrue(JOBS.isRunningBeside(ServiceUnit.NAME));
+    }
+
+    @Test
     void shouldFindOnlyStopsThatDelayTheStart() {
         assertEquals(
                 Optional.empty(), JOBS.firstStopping(List.of("cron.service", "pvedaemon.service")));

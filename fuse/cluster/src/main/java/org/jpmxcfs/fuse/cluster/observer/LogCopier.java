@@ -50,6 +50,7 @@ final class LogCopier implements AutoCloseable {
     private long beforeRestartNanos; // of the last poll that found no bare restart
     private long polledNanos;
     private boolean isWatching; // all lines were recorded, and no poll was missed since
+    private boolean isResuming; // nothing is recorded yet after a planned stop
     private String ringTrouble = ""; // as last logged
 
     /** Dumps all lines that pmxcfs holds, in the form of {@code .clusterlog}. */
@@ -73,6 +74,14 @@ final class LogCopier implements AutoCloseable {
         this.beforeRestartNanos = ringReadNanos;
     }
 
+    /**
+     * The last observer has read the former ring until pmxcfs was stopped. Call it before the
+     * start.
+     */
+    void resumeAfterPlannedStop() {
+        isResuming = true;
+    }
+
     void start() {
         task.start();
     }
@@ -91,8 +100,9 @@ final class LogCopier implements AutoCloseable {
         boolean isPartial = newest.size() >= PeerLog.SHOWN_MAX;
         boolean isBurst = isPartial && !recorder.isContinuedBy(newest);
         List<LogLine> lines = isBurst || (isPartial && isDue) ? readRing(newest) : newest;
-        boolean isRecorded = recorder.record(lines, isWatching);
+        boolean isRecorded = recorder.record(lines, isWatching || isResuming);
         isWatching = isRecorded && (isWatching || !lines.isEmpty());
+        isResuming &= lines.isEmpty();
         unshared.check(lines);
         return isBurst && isRecorded ? BURST_POLL_NANOS : POLL_NANOS;
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +21,8 @@ import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.data.PlannedStop;
+import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -175,6 +178,11 @@ public final class ObservedNode implements Ordering, Sequencer {
                         notices,
                         StandardWatchEventKinds.ENTRY_CREATE,
                         StandardWatchEventKinds.ENTRY_MODIFY);
+        Instant now = Instant.now();
+        if (PlannedStop.take(data, comparison.startOfPmxcfs().orElse(now), now)) {
+            observed.resumeAfterPlannedStop();
+            logCopier.resumeAfterPlannedStop();
+        }
         exchange.start(reports);
         authors.writers().followMount();
         try {
@@ -371,8 +379,19 @@ public final class ObservedNode implements Ordering, Sequencer {
         exchange.awaitSettled();
     }
 
+    private void noteStopIfPlanned() {
+        try {
+            if (ServiceJobs.isObserverStopPlanned() && task.trouble().isEmpty()) {
+                PlannedStop.note(data, Instant.now());
+            }
+        } catch (IOException e) {
+            LOG.warn("the gap of this restart may cause an alert: {}", FailureText.of(e));
+        }
+    }
+
     @Override
     public void close() {
+        noteStopIfPlanned();
         try {
             if (notices != null) {
                 notices.close(); // ends the wait of the task

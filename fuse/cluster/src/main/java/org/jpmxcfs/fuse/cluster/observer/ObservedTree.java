@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.Gap;
 import org.jpmxcfs.fuse.cluster.ordering.authors.PartialTransfer;
 import org.jpmxcfs.fuse.data.DatabaseImport;
+import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.Journal;
@@ -52,6 +53,8 @@ final class ObservedTree implements AutoCloseable {
     /** What HA writes on a node during the longest wait for an author, which is 10 s. */
     private static final int HURRY_PER_NODE = 16;
 
+    private static final String MERGE = "pmxcfs wrote several changes at once";
+
     private static final long TERM = 0;
     private static final long NEVER_RETRIED = 0;
 
@@ -69,6 +72,8 @@ final class ObservedTree implements AutoCloseable {
     private long drainedNanos = System.nanoTime(); // all transactions before it are read
     private final Deque<Pending> ahead = new ArrayDeque<>(); // read before they could be applied
     private String gap; // why the tree may differ from the database; null while it does not
+
+    private String mergeReason = MERGE;
 
     private record Pending(Commit commit, Arrival arrival) {}
 
@@ -133,10 +138,19 @@ final class ObservedTree implements AutoCloseable {
     }
 
     private void applyNext() throws IOException {
-        gap = "pmxcfs wrote several changes at once"; // unless this one is applied
+        gap = mergeReason; // unless this one is applied
         if (apply(ahead.remove())) {
             gap = null;
+            mergeReason = MERGE;
         }
+    }
+
+    /**
+     * The first gap is a planned one. It includes the merge by which pmxcfs rejoins its cluster.
+     */
+    synchronized void resumeAfterPlannedStop() {
+        gap = PlannedStop.REASON;
+        mergeReason = PlannedStop.REASON;
     }
 
     /** Changes from here on may not be seen. */

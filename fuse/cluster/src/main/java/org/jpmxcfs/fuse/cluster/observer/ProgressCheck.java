@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,8 @@ final class ProgressCheck {
     /** What changes with a report of authors: its counter, and the start of pmxcfs. */
     private static final Pattern REPORT =
             Pattern.compile("\"(starttime|" + AuthorReport.KEY + ")\": [0-9]+");
+
+    private static final Pattern START = Pattern.compile("\"starttime\": ([0-9]{1,12})");
 
     private final Path mountPoint;
     private final Supplier<Tree> tree;
@@ -79,10 +82,26 @@ final class ProgressCheck {
         return haveReportsChanged;
     }
 
+    /** When pmxcfs has started; empty if it is not running. */
+    Optional<Instant> startOfPmxcfs() {
+        try {
+            return START.matcher(readVersions())
+                    .results()
+                    .findFirst()
+                    .map(start -> Instant.ofEpochSecond(Long.parseLong(start.group(1))));
+        } catch (IOException notRunning) {
+            return Optional.empty();
+        }
+    }
+
+    private String readVersions() throws IOException {
+        return Files.readString(mountPoint.resolve(".version"), StandardCharsets.ISO_8859_1);
+    }
+
     /** Separates those of the files from those of status values, which are not in the tree. */
     private void readCounters() throws IOException {
         haveReportsChanged = false;
-        String all = Files.readString(mountPoint.resolve(".version"), StandardCharsets.ISO_8859_1);
+        String all = readVersions();
         int end = all.indexOf("\"kvstore\"");
         counters = end < 0 ? all : all.substring(0, end);
         List<String> before = reports;

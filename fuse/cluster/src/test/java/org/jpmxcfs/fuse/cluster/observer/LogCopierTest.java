@@ -124,6 +124,28 @@ class LogCopierTest {
     }
 
     @Test
+    void aRebootIsNoGap() throws IOException {
+        copier.resumeAfterPlannedStop();
+        nanos += TimeUnit.MINUTES.toNanos(1);
+
+        restartPmxcfs();
+
+        assertEquals(List.of("start"), recorded.subList(60, recorded.size()));
+    }
+
+    @Test
+    void aRingThatOverflowedDuringARebootIsAGap() throws IOException {
+        copier.resumeAfterPlannedStop();
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        ring.clear();
+        ring.add(line("node2", 900, "of another node"));
+
+        logAndCopy(0);
+
+        assertTrue(recorded.get(60).startsWith("lines may be missing"));
+    }
+
+    @Test
     void aFewNewLinesNeedNoIpc() throws IOException {
         logAndCopy(3);
 

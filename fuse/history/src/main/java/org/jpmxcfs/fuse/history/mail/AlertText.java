@@ -96,7 +96,7 @@ final class AlertText {
             return;
         }
         // A gap ends with one takeover for each known author, and has its line with the last one.
-        if (gap.isPresent() && gap.get().lastIndex() == number) {
+        if (gap.isPresent() && gap.get().lastIndex() == number && !history.isHarmless(gap.get())) {
             addGap(gap.get(), change, history.objectsChangedIn(gap.get()));
         }
         add(change);

@@ -34,7 +34,7 @@ final class Digest {
     private final List<ConfigFault> faults;
     private final List<ConfigFault> newFaults;
     private final ChangeLines changeLines;
-    private List<Coverage.Gap> gaps = List.of();
+    private final List<Coverage.Gap> gaps = new ArrayList<>();
     private long changeCount;
 
     /** A digest of the present findings, which has no changes until they are {@link #read}. */
@@ -63,7 +63,11 @@ final class Digest {
                         Optional.empty(),
                         ChangeFilter.ALL.path());
         ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, period);
-        gaps = history.view().coverage().gaps(query);
+        for (Coverage.Gap gap : history.view().coverage().gaps(query)) {
+            if (!history.isHarmless(gap)) {
+                gaps.add(gap);
+            }
+        }
         history.forEachChange(query, this::add);
     }
 

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
+import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Comparison;
@@ -100,6 +101,11 @@ public final class HistoryReader implements AutoCloseable {
     /** The periods that this history has not recorded, the oldest first. */
     public List<Coverage.Gap> gaps() throws IOException {
         return view().coverage().gaps();
+    }
+
+    /** Whether a gap deserves no mail: it is of a {@link PlannedStop}, and no setting differs. */
+    public boolean isHarmless(Coverage.Gap gap) throws IOException {
+        return view().coverage().isPlanned(gap) && objectsChangedIn(gap).isEmpty();
     }
 
     /** The labels of the objects that differ after a gap, over all its takeovers. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
@@ -229,6 +230,16 @@ public final class Coverage {
     /** The gaps that may hide a change which a query asks for, the oldest first. */
     public List<Gap> gaps(ChangeQuery query) {
         return gaps.stream().filter(gap -> !gap.precedes(query) && !gap.follows(query)).toList();
+    }
+
+    /** Whether all state transfers of a gap follow a {@link PlannedStop}. */
+    public boolean isPlanned(Gap gap) throws IOException {
+        return database.number(
+                        "SELECT min(instr(takeover, ?)) FROM change_log WHERE number BETWEEN ? AND ?",
+                        PlannedStop.REASON,
+                        gap.firstIndex(),
+                        gap.lastIndex())
+                > 0;
     }
 
     /** The periods of today's tree, the oldest first. The last one goes on. */

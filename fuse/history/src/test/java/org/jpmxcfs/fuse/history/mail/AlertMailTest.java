@@ -206,6 +206,31 @@ class AlertMailTest {
     }
 
     @Test
+    void shouldMailTheGapOfARebootOnlyIfASettingDiffers() throws IOException {
+        story.save("datacenter.cfg", "keyboard: de\n");
+        story.cutOff().save("nodes/node1/lrm_status", "{}").takeOverAfterReboot();
+        pass(4);
+        assertEquals(List.of(), subjects());
+
+        story.save("datacenter.cfg", "keyboard: fr\n");
+        story.cutOff().save("datacenter.cfg", "keyboard: it\n").takeOverAfterReboot();
+        pass(4);
+
+        assertTrue(mails().get(0).contains("; it changed 1 object"), mails()::toString);
+    }
+
+    @Test
+    void shouldNotLetARebootHideTheGapBeforeIt() throws IOException {
+        story.save("datacenter.cfg", "keyboard: de\n");
+        story.cutOff().save("nodes/node1/lrm_status", "{}").takeOver();
+        story.cutOff().save("nodes/node1/lrm_status", "{ }").takeOverAfterReboot();
+
+        pass(4);
+
+        assertEquals(1, subjects().size());
+    }
+
+    @Test
     void shouldNameWhatDiffersAfterAGapThatSpansTwoMails() throws IOException {
         story.cutOff().save(USERS, "acl:1:/:ann@pve:Administrator:\n").takeOver();
         story.save("datacenter.cfg", "keyboard: de\n");

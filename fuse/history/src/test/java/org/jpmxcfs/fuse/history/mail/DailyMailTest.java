@@ -105,6 +105,23 @@ class DailyMailTest {
     }
 
     @Test
+    void shouldNotReportARebootThatLeftNoDifference() throws IOException {
+        try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
+            story.at(firstDue.minus(Duration.ofDays(2))).save("notes.txt", "a\n");
+            story.cutOff()
+                    .save("user.cfg", "b\n")
+                    .delete("user.cfg")
+                    .at(Instant.now())
+                    .takeOverAfterReboot();
+            data = story.data;
+
+            lookOnDay(0);
+        }
+
+        assertEquals(List.of(), mails());
+    }
+
+    @Test
     void shouldFoldTheRepeatsOfAScriptAndKeepWhatOthersDid() throws IOException {
         try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
             story.at(Instant.now().minus(Duration.ofHours(3)))

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
@@ -214,6 +215,16 @@ public final class ClusterStory implements AutoCloseable {
     }
 
     public ClusterStory takeOver() throws IOException {
+        return takeOver(Transfer.Source.NODE, 2, "");
+    }
+
+    /** The same as an observer does it after a reboot. */
+    public ClusterStory takeOverAfterReboot() throws IOException {
+        return takeOver(Transfer.Source.DATABASE, 0, PlannedStop.REASON);
+    }
+
+    private ClusterStory takeOver(Transfer.Source source, int sender, String reason)
+            throws IOException {
         List<Transfer> parts = new ArrayList<>();
         try (OpenPast past = OpenPast.of(data);
                 PastState ours = past.at(lastIndex(), ProgressListener.NONE);
@@ -223,7 +234,7 @@ public final class ClusterStory implements AutoCloseable {
                         .apply(new Entry(theirs.index() + 1, 0, 0, 0, timeMillis, mutation));
             }
             Transfer.Begun begun =
-                    new Transfer.Begun(Transfer.Source.NODE, 2, theirs.tree().version(), "");
+                    new Transfer.Begun(source, sender, theirs.tree().version(), reason);
             TreeDifference.of(ours.tree(), theirs.tree()).forEachPart(begun, parts::add);
         }
         unseen = null;

@@ -1,0 +1,45 @@
+package org.jpmxcfs.fuse.data;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import org.jpmxcfs.log.util.FileTree;
+
+/**
+ * The stop of an observer for a reboot or a restart. The observer leaves a note for its next start,
+ * whose gap then raises no alarm unless a setting differs.
+ */
+public final class PlannedStop {
+    /** The reason in the transfers that end such a gap. It is stored, so it must not change. */
+    public static final String REASON = "changed during a reboot or restart";
+
+    /** As long as the observer's unit allows for a start. */
+    private static final Duration UNOBSERVED_MAX = Duration.ofMinutes(5);
+
+    private PlannedStop() {}
+
+    /** Leaves the note. If a power failure loses it, the next gap is an ordinary one. */
+    public static void note(DataDirectory data, Instant now) throws IOException {
+        Path note = data.plannedStopNote();
+        Files.deleteIfExists(note);
+        Files.setLastModifiedTime(Files.createFile(note, FileTree.OWNER_FILE), FileTime.from(now));
+    }
+
+    /** Deletes the note. Returns whether there was one, and pmxcfs has not run long since then. */
+    public static boolean take(DataDirectory data, Instant pmxcfsStart, Instant now)
+            throws IOException {
+        Instant stop;
+        try {
+            stop = Files.getLastModifiedTime(data.plannedStopNote()).toInstant();
+        } catch (NoSuchFileException none) {
+            return false;
+        }
+        Files.delete(data.plannedStopNote());
+        Instant unobservedSince = stop.isAfter(pmxcfsStart) ? stop : pmxcfsStart;
+        return Duration.between(unobservedSince, now).abs().compareTo(UNOBSERVED_MAX) <= 0;
+    }
+}
