@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.cluster.observer.HashRelay;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DatabaseImport;
 import org.jpmxcfs.fuse.data.LossNote;
@@ -148,7 +151,7 @@ class AuditTrailTest {
     void shouldNotDelayAStopByWorkThatIsNotDue() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             AuditTrail trail = trail(node, new StatusEntries("a", () -> 0));
-            trail.start(node(node, new StatusEntries("a", () -> 0)));
+            trail.start(node(node, new StatusEntries("a", () -> 0), Optional.empty()));
             // when
             trail.close();
             // then it has ended before the first run was due
@@ -398,7 +401,9 @@ class AuditTrailTest {
         // when
         for (int hour = 0; hour < 40 * 24; hour++) {
             long millis = TimeUnit.HOURS.toMillis(hour);
-            hashes.add(new KnownHashes.Known("b", "a", millis, new ChainHead(journal, hour, "x")));
+            hashes.add(
+                    new KnownHashes.Known(
+                            "b", "a", millis, new ChainHead(journal, hour, "x"), false));
         }
         hashes.save();
         // then 7 days by the hour, and the last hash of 32 days before
@@ -444,6 +449,13 @@ class AuditTrailTest {
         DataDirectory data = new DataDirectory(dataDir);
         KnownHashes hashes = KnownHashes.of(data);
         hashes.add(known(1, new ChainHead(UUID.randomUUID(), 1, "x")));
+        hashes.add(
+                new KnownHashes.Known(
+                        "b",
+                        "c",
+                        1,
+                        new ChainHead(UUID.randomUUID(), 1, "x"),
+                        /* ofObserver= */ true));
         hashes.save();
         String members = "'members':[{'name':'b','self':true},{'name':'a'},{'name':'c'}]}";
 
@@ -459,7 +471,7 @@ class AuditTrailTest {
     }
 
     private static KnownHashes.Known known(int day, ChainHead head) {
-        return new KnownHashes.Known("b", "a", TimeUnit.DAYS.toMillis(day), head);
+        return new KnownHashes.Known("b", "a", TimeUnit.DAYS.toMillis(day), head, false);
     }
 
     @Test
@@ -577,6 +589,76 @@ class AuditTrailTest {
         assertTrue(both.err().contains("was rewritten"), both.err());
     }
 
+    @Test
+    void shouldExchangeHashesBetweenAnObserverAndAServiceThroughPmxcfs() throws Exception {
+        // given
+        StatusEntries pmxcfs = new StatusEntries("a", () -> 0);
+        StatusEntries ofObserver = new StatusEntries("a", () -> 0);
+        StatusEntries ofService = new StatusEntries("b", () -> 0);
+        pmxcfs.publishTo((key, value) -> ofService.receive("a", key, value));
+        ofService.publishTo((key, value) -> pmxcfs.receive("b", key, value));
+        try (StoredNode a = StoredNode.open(dataDir.resolve("a"));
+                StoredNode b = StoredNode.open(dataDir.resolve("b"));
+                AuditTrail observer = observerTrail(a, ofObserver, pmxcfs);
+                AuditTrail service = trail("b", b, ofService)) {
+            for (StoredNode node : List.of(a, b)) {
+                node.write("file", "old");
+                node.journal.sync(node.lastIndex());
+            }
+            // when
+            for (int round = 0; round < 2; round++) {
+                observer.run();
+                service.run();
+            }
+        }
+        // then
+        String verified = CommandRun.of("audit", "verify", dataDir + "/a").out();
+        assertTrue(verified.contains(" (b).\n"), verified);
+        verified = CommandRun.of("audit", "verify", dataDir + "/b").out();
+        assertTrue(verified.contains(" (a).\n"), verified);
+        assertEquals(Optional.empty(), pmxcfs.get("a", "jpmxcfs-audit"), "older versions read it");
+    }
+
+    @Test
+    void shouldNotTakeTheHashesOfACloneForItsOwn() throws Exception {
+        // given
+        StatusEntries pmxcfs = new StatusEntries("a", () -> 0);
+        try (StoredNode a = StoredNode.open(dataDir);
+                AuditTrail observer = observerTrail(a, new StatusEntries("a", () -> 0), pmxcfs)) {
+            a.write("file", "old");
+            a.journal.sync(a.lastIndex());
+            ChainHead ofClone = new ChainHead(a.journal.id(), a.lastIndex(), "x");
+            ChainHead ofThird = new ChainHead(UUID.randomUUID(), 1, "x");
+            List<KnownHashes.Known> kept =
+                    List.of(new KnownHashes.Known("c", "b", 1, ofClone, /* ofObserver= */ true));
+            pmxcfs.receive(
+                    "b",
+                    AuditTrail.OBSERVER_KEY,
+                    StatusJson.bytes(new KnownHashes.News(ofClone, null, List.of())));
+            pmxcfs.receive(
+                    "c",
+                    AuditTrail.OBSERVER_KEY,
+                    StatusJson.bytes(new KnownHashes.News(ofThird, null, kept)));
+            // when
+            observer.run();
+        }
+        // then
+        assertEquals(
+                List.of("c"),
+                KnownHashes.of(new DataDirectory(dataDir)).all().stream()
+                        .map(KnownHashes.Known::of)
+                        .toList());
+    }
+
+    private static AuditTrail observerTrail(
+            StoredNode node, StatusEntries entries, StatusEntries pmxcfs) {
+        AuditTrail trail = trail(node, entries);
+        AuditTrail.Relay relay =
+                new HashRelay(entries, new ReportStore.OfDaemon(pmxcfs), () -> List.of("b", "c"));
+        trail.use(node(node, entries, Optional.of(relay)));
+        return trail;
+    }
+
     static AuditTrail trail(StoredNode node, StatusEntries entries) {
         return trail("a", node, entries);
     }
@@ -592,12 +674,18 @@ class AuditTrailTest {
                         node.archive,
                         Disclosure.HARMLESS::shownLength,
                         RedactionSearch::complete);
-        trail.use(node(node, entries));
+        trail.use(node(node, entries, Optional.empty()));
         return trail;
     }
 
-    private static AuditTrail.Node node(StoredNode node, StatusEntries entries) {
+    private static AuditTrail.Node node(
+            StoredNode node, StatusEntries entries, Optional<AuditTrail.Relay> relay) {
         return new AuditTrail.Node() {
+            @Override
+            public Optional<AuditTrail.Relay> relay() {
+                return relay;
+            }
+
             @Override
             public StatusEntries entries() {
                 return entries;

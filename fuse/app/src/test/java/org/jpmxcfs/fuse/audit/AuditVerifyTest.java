@@ -68,7 +68,7 @@ class AuditVerifyTest {
             // given
             trail.advance();
             trail.exchange(entries);
-            Known ofThird = new Known("c", "a", 0, OTHER);
+            Known ofThird = new Known("c", "a", 0, OTHER, false);
 
             // when
             entries.receive(
@@ -111,7 +111,7 @@ class AuditVerifyTest {
 
         // when
         for (int day = 0; day <= 400; day++) {
-            hashes.add(new Known("a", "b", TimeUnit.DAYS.toMillis(day), OTHER));
+            hashes.add(new Known("a", "b", TimeUnit.DAYS.toMillis(day), OTHER, false));
         }
         hashes.save();
 
@@ -126,8 +126,8 @@ class AuditVerifyTest {
         // given
         ChainHead head = record();
         KnownHashes hashes = KnownHashes.of(new DataDirectory(dir));
-        hashes.add(new Known("b", "a", 0, OTHER));
-        hashes.add(new Known("b", "a", 1, head));
+        hashes.add(new Known("b", "a", 0, OTHER, false));
+        hashes.add(new Known("b", "a", 1, head, false));
         hashes.save();
         try (StoredNode node = StoredNode.open(dir)) {
             node.journal.restartAt(head.index() + 1);

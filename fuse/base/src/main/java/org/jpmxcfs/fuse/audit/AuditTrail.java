@@ -51,7 +51,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditTrail implements TreeListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
-    private static final String STATUS_KEY = StatusEntries.OWN_PREFIX + "audit";
+    private static final String SERVICE_KEY = StatusEntries.OWN_PREFIX + "audit";
+
+    /** Older versions take a node that sets {@link #SERVICE_KEY} for one that jpmxcfs serves. */
+    public static final String OBSERVER_KEY = StatusEntries.OWN_PREFIX + "observer-audit";
+
+    private static final List<String> KEYS = List.of(OBSERVER_KEY, SERVICE_KEY);
     private static final long FIRST_RUN_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long SECOND_RUN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -62,7 +67,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     /** Most nodes whose hashes this node keeps recording. Each costs up to 1 MB of memory. */
     private static final int FOLLOWED_MAX = 31;
 
-    /** Each takes up to 350 bytes of a status value. A followed node needs two. */
+    /** Each takes up to 355 bytes of a status value. A followed node needs two. */
     private static final int PUBLISHED_MAX = 90;
 
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -131,6 +136,20 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         SharedFiles files();
 
         void log(String line);
+
+        /** Empty unless this is an observer, whose entries reach no other node by themselves. */
+        default Optional<Relay> relay() {
+            return Optional.empty();
+        }
+    }
+
+    /** Copies status entries between an observer and pmxcfs. A failed copy is left out. */
+    public interface Relay {
+        /** Copies the other nodes' entries with these keys from pmxcfs. */
+        void fetch(List<String> keys);
+
+        /** Copies this node's entry to pmxcfs. */
+        void send(String key);
     }
 
     public AuditTrail start(Node served) {
@@ -357,17 +376,24 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     void exchange(StatusEntries entries) throws IOException {
         long now = System.currentTimeMillis();
+        Optional<Relay> relay = node.relay();
+        relay.ifPresent(pmxcfs -> pmxcfs.fetch(KEYS));
         int count = 0;
-        for (String node : othersInRingOrder(entries)) {
-            Optional<News> news =
-                    entries.get(node, STATUS_KEY)
-                            .flatMap(value -> StatusJson.find(value, News.class));
-            if (news.isPresent()) {
-                receive(node, news.get(), now, count < FOLLOWED_MAX);
-                count++;
+        for (String other : othersInRingOrder(entries)) {
+            boolean hasSent = false;
+            for (String key : KEYS) {
+                Optional<News> news =
+                        entries.get(other, key)
+                                .flatMap(value -> StatusJson.find(value, News.class));
+                if (news.isPresent()) {
+                    receive(other, key.equals(OBSERVER_KEY), news.get(), now, count < FOLLOWED_MAX);
+                    hasSent = true;
+                }
             }
+            count += hasSent ? 1 : 0;
         }
-        publish(entries);
+        publish(entries, relay.isPresent() ? OBSERVER_KEY : SERVICE_KEY);
+        relay.ifPresent(pmxcfs -> pmxcfs.send(OBSERVER_KEY));
         if (isOver(savedNanos, DAY_NANOS) || known.hasNewNode()) {
             known.save();
             savedNanos = System.nanoTime();
@@ -403,11 +429,11 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     }
 
     /** Publishes the newest hash, and those of as many journals as a status value takes. */
-    private void publish(StatusEntries entries) throws IOException {
+    private void publish(StatusEntries entries, String key) throws IOException {
         List<Known> newest = known.newestBy(nodeName).stream().limit(PUBLISHED_MAX).toList();
         Optional<StatusRefusal> refusal =
                 entries.set(
-                        STATUS_KEY,
+                        key,
                         StatusJson.bytes(
                                 new News(chain.head(), archiveHead().orElse(null), newest)));
         if (refusal.isPresent()) {
@@ -421,26 +447,32 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     }
 
     /** Of a node that is not followed, one hash is kept for {@link KnownHashes#missing}. */
-    private void receive(String node, News news, long nowMillis, boolean isFollowed) {
+    private void receive(
+            String node, boolean isObserver, News news, long nowMillis, boolean isFollowed) {
+        if (isObserver && news.head() != null && journal.id().equals(news.head().journal())) {
+            return; // a cloned host, whose hashes would make this journal look rewritten
+        }
         Stream.of(
-                        new Known(nodeName, node, nowMillis, news.head()),
+                        new Known(nodeName, node, nowMillis, news.head(), isObserver),
                         new Known(
                                 nodeName,
                                 KnownHashes.archiveOf(node),
                                 nowMillis,
-                                news.archiveHead()))
+                                news.archiveHead(),
+                                isObserver))
                 .filter(Known::isWhole)
                 .filter(hash -> isFollowed || !known.hasSeriesOf(hash))
                 .forEach(known::add);
         news.known().stream()
-                .filter(
-                        reported ->
-                                reported.by().equals(node)
-                                        && (reported.of().equals(nodeName)
-                                                || reported.of()
-                                                        .equals(KnownHashes.archiveOf(nodeName))
-                                                || reported.head().journal().equals(journal.id())))
+                .filter(reported -> reported.by().equals(node) && isOfThisNode(reported))
                 .forEach(known::add);
+    }
+
+    /** The journal identifies a renamed node, but not an observer, which may have been cloned. */
+    private boolean isOfThisNode(Known hash) {
+        return hash.of().equals(nodeName)
+                || hash.of().equals(KnownHashes.archiveOf(nodeName))
+                || (!hash.ofObserver() && hash.head().journal().equals(journal.id()));
     }
 
     /** Prepares a restart without {@link #close}. The next daemon continues the chain. */

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.audit;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,8 +51,14 @@ public final class KnownHashes {
      * A hash that a node remembers.
      *
      * @param timeMillis when that node received it, in milliseconds since 1970
+     * @param ofObserver whether the hash has come from an observer
      */
-    public record Known(String by, String of, long timeMillis, ChainHead head) {
+    public record Known(
+            String by,
+            String of,
+            long timeMillis,
+            ChainHead head,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ofObserver) {
         boolean isWhole() {
             return by != null
                     && of != null
@@ -69,7 +76,7 @@ public final class KnownHashes {
         }
 
         private String key() {
-            return String.join("\t", by, of, head.journal().toString());
+            return String.join("\t", by, of, head.journal() + (ofObserver ? "/observed" : ""));
         }
     }
 
@@ -121,14 +128,18 @@ public final class KnownHashes {
     }
 
     /**
-     * The members of a Corosync cluster from which no hash has come: they run pmxcfs, or have just
-     * joined. They take no part in trials, and remove nothing from their history.
+     * The members of a Corosync cluster from whose service no hash has come: they run pmxcfs, or
+     * have just joined. They take no part in trials, and remove nothing from their history.
      */
     public static List<String> missing(OrderStatus order, DataDirectory data) throws IOException {
         if (order.inCluster().filter(OrderStatus.Cluster::isCorosync).isEmpty()) {
             return List.of();
         }
-        Set<String> known = of(data).all().stream().map(Known::of).collect(Collectors.toSet());
+        Set<String> known =
+                of(data).all().stream()
+                        .filter(hash -> !hash.ofObserver())
+                        .map(Known::of)
+                        .collect(Collectors.toSet());
         return order.members().stream()
                 .filter(member -> !member.self() && !known.contains(member.name()))
                 .map(OrderStatus.Member::name)

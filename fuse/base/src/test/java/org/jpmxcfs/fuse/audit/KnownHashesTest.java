@@ -54,6 +54,6 @@ class KnownHashesTest {
     }
 
     private static Known hashOf(String node) {
-        return new Known("node1", node, 0, new ChainHead(UUID.randomUUID(), 7, "ab"));
+        return new Known("node1", node, 0, new ChainHead(UUID.randomUUID(), 7, "ab"), false);
     }
 }

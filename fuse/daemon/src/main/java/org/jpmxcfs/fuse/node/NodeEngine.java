@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cluster.adoption.AdoptionTask;
 import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
+import org.jpmxcfs.fuse.cluster.observer.HashRelay;
 import org.jpmxcfs.fuse.cluster.observer.ObservedNode;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
 import org.jpmxcfs.fuse.cluster.ordering.ReplaceableSequencer;
@@ -78,6 +79,7 @@ final class NodeEngine extends NodePart
     private final NodeConfig config;
     private final NodeStorage storage;
     private final StatusEntries entries;
+    private final Optional<AuditTrail.Relay> relay;
     private final ReplaceableSequencer sequencer;
     private final Optional<NodeMetrics> metrics;
     private final LogOutbox outbox;
@@ -107,6 +109,12 @@ final class NodeEngine extends NodePart
         entries = new StatusEntries(nodeName(), () -> System.nanoTime() / NANOS_PER_SECOND);
         ordering = newOrdering(mode, member);
         started(this::stopOrdering);
+        relay =
+                ordering instanceof ObservedNode observer
+                        ? Optional.of(
+                                new HashRelay(
+                                        entries, new ReportStore.OfPmxcfs(), observer::otherNodes))
+                        : Optional.empty();
         sequencer = new ReplaceableSequencer(ordering.sequencer());
         metrics =
                 config.services().isMeasured()
@@ -378,6 +386,11 @@ final class NodeEngine extends NodePart
     @Override
     public StatusEntries entries() {
         return entries;
+    }
+
+    @Override
+    public Optional<AuditTrail.Relay> relay() {
+        return relay;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ import org.jpmxcfs.fuse.cluster.ordering.Ordering;
 import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ClusterNodes;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
@@ -78,6 +80,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     private final ObservedTree observed;
     private final ProgressCheck comparison;
     private final ReportStore reports;
+    private final ClusterNodes nodes;
     private final AuthorExchange exchange;
     private final LongSupplier nanoClock;
     private final BackgroundTask task =
@@ -144,9 +147,9 @@ public final class ObservedNode implements Ordering, Sequencer {
                         this::name);
         this.reports = reports;
         ClaimLedger ledger = new ClaimLedger(nodeName, materializer, System::nanoTime);
+        this.nodes = ledger.nodes();
         this.exchange = new AuthorExchange(ledger, this::name);
-        this.authors =
-                new ChangeAuthors(mountPoint, materializer::tree, ledger.nodes(), log, requests);
+        this.authors = new ChangeAuthors(mountPoint, materializer::tree, nodes, log, requests);
         this.observed =
                 new ObservedTree(
                         database,
@@ -265,6 +268,11 @@ public final class ObservedNode implements Ordering, Sequencer {
                     "pmxcfs has not confirmed the line: " + FailureText.of(e),
                     "see 'systemctl status pve-cluster'");
         }
+    }
+
+    /** The names of the other nodes in pmxcfs's cluster. */
+    public Collection<String> otherNodes() {
+        return nodes.others().values();
     }
 
     private boolean hasSpace() {

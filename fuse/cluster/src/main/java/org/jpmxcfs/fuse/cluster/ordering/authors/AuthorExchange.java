@@ -154,7 +154,8 @@ public final class AuthorExchange implements AutoCloseable {
             }
             changedNodes.removeAll(others.keySet()); // before the read, so that no change is missed
             names.addAll(others.values());
-            Map<String, byte[]> values = names.isEmpty() ? Map.of() : store.read(names);
+            Map<String, byte[]> values =
+                    names.isEmpty() ? Map.of() : store.read(AuthorReport.KEY, names);
             others.forEach((id, name) -> receive(id, name, values.getOrDefault(name, NO_REPORT)));
             publish(isRefresh ? values.getOrDefault(nodes.ownName(), NO_REPORT) : published);
             unstored.addAll(ledger.takeAuthors());
@@ -194,7 +195,7 @@ public final class AuthorExchange implements AutoCloseable {
         if ((ledger.hasNews() && debtNanos < BURST_NANOS) || !Arrays.equals(stored, published)) {
             published = ledger.takeReport(true).encode();
             if (!Arrays.equals(stored, published)) {
-                store.publish(published);
+                store.publish(AuthorReport.KEY, published);
                 long costNanos = TimeUnit.SECONDS.toNanos(published.length) / BYTES_PER_SECOND;
                 paidNanos = System.nanoTime() + debtNanos + costNanos;
             }
@@ -204,7 +205,7 @@ public final class AuthorExchange implements AutoCloseable {
     private void publishStop() {
         try {
             if (published != null) {
-                store.publish(ledger.takeReport(false).encode());
+                store.publish(AuthorReport.KEY, ledger.takeReport(false).encode());
                 store.withdrawPeriods();
             }
         } catch (IOException e) {

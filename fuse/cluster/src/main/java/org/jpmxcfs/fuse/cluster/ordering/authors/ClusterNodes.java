@@ -50,7 +50,7 @@ public final class ClusterNodes {
     }
 
     /** The names of all other present nodes, by id. */
-    Map<Integer, String> others() {
+    public Map<Integer, String> others() {
         Map<Integer, String> others = new TreeMap<>(names().names());
         others.keySet().removeIf(this::isOwn);
         return others;

@@ -6,22 +6,23 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jpmxcfs.fuse.audit.AuditTrail;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.qb.StatusClient;
 
-/** Where the encoded reports of all nodes are: in the status entries of the cluster. One thread. */
+/** Where the reports of all nodes are: in the status entries of the cluster. One thread. */
 public interface ReportStore {
     /** The keys that the package of the History tab sets; see its {@code Daemon.pm}. */
     String PERIODS_KEY = "kv/jpmxcfs-periods";
 
     String HISTORY_KEY = "kv/jpmxcfs-history";
 
-    /** The reports of those of these nodes that have one, by name. */
-    Map<String, byte[]> read(Collection<String> nodes) throws IOException;
+    /** The reports with a key of those of these nodes that have one, by name. */
+    Map<String, byte[]> read(String key, Collection<String> nodes) throws IOException;
 
-    /** Replaces the report of this node on all nodes. */
-    void publish(byte[] report) throws IOException;
+    /** Replaces a report of this node on all nodes. */
+    void publish(String key, byte[] report) throws IOException;
 
     /** Tells the History tabs to ask other nodes, as this one is about to stop. */
     void withdrawPeriods() throws IOException;
@@ -36,18 +37,17 @@ public interface ReportStore {
     /** The entries of this daemon. */
     record OfDaemon(StatusEntries entries) implements ReportStore {
         @Override
-        public Map<String, byte[]> read(Collection<String> nodes) {
+        public Map<String, byte[]> read(String key, Collection<String> nodes) {
             Map<String, byte[]> reports = new HashMap<>();
             for (String node : nodes) {
-                entries.get(Names.ofText(node), AuthorReport.KEY)
-                        .ifPresent(report -> reports.put(node, report));
+                entries.get(Names.ofText(node), key).ifPresent(report -> reports.put(node, report));
             }
             return reports;
         }
 
         @Override
-        public void publish(byte[] report) throws IOException {
-            if (entries.set(AuthorReport.KEY, report).isPresent()) {
+        public void publish(String key, byte[] report) throws IOException {
+            if (entries.set(key, report).isPresent()) {
                 throw new IOException(
                         "this node has reached the limit of status entries that it can share with the cluster");
             }
@@ -73,12 +73,12 @@ public interface ReportStore {
         private StatusClient client; // null until it is needed: a single node loads no library
 
         @Override
-        public Map<String, byte[]> read(Collection<String> nodes) throws IOException {
+        public Map<String, byte[]> read(String key, Collection<String> nodes) throws IOException {
             Map<String, byte[]> reports = new HashMap<>();
             try (StatusClient.Connection connection = connect()) {
                 for (String node : nodes) {
                     connection
-                            .get(Names.ofText(node), AuthorReport.KEY)
+                            .get(Names.ofText(node), key)
                             .ifPresent(report -> reports.put(node, report));
                 }
             }
@@ -86,9 +86,9 @@ public interface ReportStore {
         }
 
         @Override
-        public void publish(byte[] report) throws IOException {
+        public void publish(String key, byte[] report) throws IOException {
             try (StatusClient.Connection connection = connect()) {
-                connection.set(AuthorReport.KEY, report);
+                connection.set(key, report);
             }
         }
 
@@ -110,7 +110,7 @@ public interface ReportStore {
 
         /** Removes all that an observer has announced, so that no node misses it. */
         public void withdrawAll() throws IOException {
-            remove(List.of(PERIODS_KEY, HISTORY_KEY, AuthorReport.KEY));
+            remove(List.of(PERIODS_KEY, HISTORY_KEY, AuthorReport.KEY, AuditTrail.OBSERVER_KEY));
         }
 
         private void remove(List<String> keys) throws IOException {
