@@ -58,6 +58,30 @@ class GapTest {
         CommandRun.assertRefused(GAP, run("show", InterruptedNode.pathOf(102), at));
     }
 
+    @Test
+    @Tag("slow")
+    void shouldWarnInTheBlameOfAGuestOnlyOfItsOwnFiles() throws IOException {
+        node.begin(Outage.STOPPED_OBSERVER);
+        node.save(100);
+        String at = "--at=" + node.now();
+        node.write("user.cfg");
+        node.catchUp();
+
+        assertEquals("", run("blame", "101", at).err());
+        assertTrue(run("blame", "100", at).err().endsWith("within the gap: " + GUEST + "\n"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSayThatNoSettingDiffersAfterAGapInWhichOnlyHaWrote() throws IOException {
+        node.begin(Outage.STOPPED_OBSERVER);
+        node.write("ha/manager_status");
+        String at = "--at=" + node.now();
+        node.catchUp();
+
+        assertWarns("no setting differs", run("query", "SELECT id FROM guests", at, "--json"));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"STOPPED_OBSERVER", "PMXCFS", "COROSYNC_MERGE"})
     @Tag("slow")

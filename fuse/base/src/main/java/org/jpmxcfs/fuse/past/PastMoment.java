@@ -98,12 +98,24 @@ public final class PastMoment {
 
     /** The same for a user who may not learn the names of all files. */
     public List<String> warnings(String path, Predicate<String> maySee) {
+        return warnings(
+                gap.filter(period -> !period.unchangedFiles().contains(path)),
+                maySee.and(one -> TreePaths.isWithin(one, path)));
+    }
+
+    /** The same for some files that belong together, as those of a guest. */
+    public List<String> warningsOfFiles(Predicate<String> files, Predicate<String> maySee) {
+        return warnings(gap.filter(period -> !period.hasKept(files)), maySee.and(files));
+    }
+
+    private List<String> warnings(
+            Optional<UnrecordedPeriod> relevantGap, Predicate<String> isNamed) {
         List<String> warnings = new ArrayList<>();
-        if (gap.isPresent() && !gap.get().unchangedFiles().contains(path)) {
-            warnings.add(
-                    "%s, so the state before the gap is used%s"
-                            .formatted(describe(gap.get()), changes(gap.get(), path, maySee)));
-        }
+        relevantGap.ifPresent(
+                period ->
+                        warnings.add(
+                                "%s, so the state before the gap is used%s"
+                                        .formatted(describe(period), changes(period, isNamed))));
         if (hasWrongClock) {
             warnings.add(
                     "%s, so the state after entry %d may be that of another time; give a change ID from 'jpmxcfs history' instead"
@@ -143,12 +155,11 @@ public final class PastMoment {
                 .formatted(period.words(ZoneId.systemDefault()));
     }
 
-    private static String changes(UnrecordedPeriod period, String path, Predicate<String> maySee) {
-        List<String> changed =
-                period.changedPaths().stream()
-                        .filter(one -> TreePaths.isWithin(one, path))
-                        .filter(maySee)
-                        .toList();
+    private static String changes(UnrecordedPeriod period, Predicate<String> isNamed) {
+        if (period.hasKeptAllSettings()) {
+            return "; no setting differs after the gap";
+        }
+        List<String> changed = period.changedPaths().stream().filter(isNamed).toList();
         if (changed.isEmpty()) {
             return "";
         }

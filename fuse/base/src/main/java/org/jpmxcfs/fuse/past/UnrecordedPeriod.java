@@ -10,11 +10,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
@@ -30,6 +32,7 @@ import org.jpmxcfs.materializer.tree.Tree;
  * @param toMillis empty if the gap lasts until now
  * @param interruption why the node does not record now; empty for a gap that has ended
  * @param changedPaths the configuration that is known to have changed within the gap
+ * @param doubtfulPaths all paths that differ after the gap, or are not proven to be the same
  * @param unchangedFiles the files that have had one version throughout the gap
  */
 record UnrecordedPeriod(
@@ -37,6 +40,7 @@ record UnrecordedPeriod(
         OptionalLong toMillis,
         Optional<String> interruption,
         List<String> changedPaths,
+        Set<String> doubtfulPaths,
         Set<String> unchangedFiles) {
 
     /** The gap that contains a time, whose last entry has this index; empty if there is none. */
@@ -84,6 +88,7 @@ record UnrecordedPeriod(
                     OptionalLong.empty(),
                     Optional.of(interruption),
                     List.of(),
+                    Set.of(),
                     Set.of());
         }
     }
@@ -127,21 +132,36 @@ record UnrecordedPeriod(
                         .map(file -> after.pathOf(file.inode()))
                         .collect(Collectors.toCollection(HashSet::new));
         SortedSet<String> changed = new TreeSet<>();
+        Set<String> doubtful = new HashSet<>();
         for (PathChange transfer : transfers) {
             TransferSummary summary = transfer.takeover();
-            unchanged.removeAll(summary.sizes().keySet());
+            doubtful.addAll(summary.sizes().keySet());
             // The transfer of a repair also has the files whose content is merely unproven.
             if (!summary.isOfDamage()) {
                 changed.addAll(summary.configurationPaths());
             }
         }
+        unchanged.removeAll(doubtful);
         long toMillis = transfers.get(transfers.size() - 1).timeMillis();
         return new UnrecordedPeriod(
                 fromMillis,
                 OptionalLong.of(toMillis),
                 Optional.empty(),
                 List.copyOf(changed),
+                doubtful,
                 unchanged);
+    }
+
+    /** Whether some of these files have existed throughout the gap, and none has changed. */
+    boolean hasKept(Predicate<String> files) {
+        return unchangedFiles.stream().anyMatch(files) && doubtfulPaths.stream().noneMatch(files);
+    }
+
+    /** Whether it has ended, and only the state of services differs after it. */
+    boolean hasKeptAllSettings() {
+        return toMillis.isPresent()
+                && doubtfulPaths.stream()
+                        .allMatch(path -> path.isEmpty() || BackgroundPaths.isAny(path));
     }
 
     /** Such as {@code not recorded from TIME to TIME}. */

@@ -169,9 +169,11 @@ public final class HistoryReader implements AutoCloseable {
             return List.of();
         }
         PastMoment moment = at.get();
-        // A guest's settings include its firewall, which is in another directory.
-        String directory = subject instanceof Subject.OfGuest ? "" : subject.path();
-        List<String> warnings = new ArrayList<>(moment.warnings(directory, maySee));
+        List<String> warnings =
+                new ArrayList<>(
+                        subject instanceof Subject.OfGuest
+                                ? moment.warningsOfFiles(subject::includes, maySee)
+                                : moment.warnings(subject.path(), maySee));
         for (String path : view().opaquePathsAt(moment.index())) {
             if (subject.includes(path) && maySee.test(path) && isRemoved(path, moment.index())) {
                 warnings.add(
