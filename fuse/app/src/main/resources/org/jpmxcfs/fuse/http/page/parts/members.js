@@ -50,7 +50,7 @@ function row(member, memberCount, columns, samples) {
     <tr data-member=${member.name}>
       <th scope="row">
         <span class="dot ${state}"></span>${member.name}
-        <span class="quiet">${[member.kind, member.online ? member.role : 'away'].filter(Boolean).join(', ')}</span>
+        <span class="quiet">${[member.kind, member.online ? member.role : 'offline'].filter(Boolean).join(', ')}</span>
       </th>
       <td class="bar">${hourBar(samples, sample => stateThen(sample, member.name))}</td>
       ${columns.map(({ title, has, text }) => html`

@@ -110,6 +110,10 @@ function showFilters(place, route) {
   }
 }
 
+function isFiltered({ path, guest, setting, by, until }) {
+  return [path, guest, setting, by, until].some(Boolean);
+}
+
 function page({ route, changes, next, unsearched, warnings = [], blame, refusal, lines }, on) {
   const field = (name, label, hint) => html`
     <label>${label} <input type="search" name=${name} placeholder=${hint} value=${route[name] ?? ''} @input=${on[name]}></label>`;
@@ -126,7 +130,7 @@ function page({ route, changes, next, unsearched, warnings = [], blame, refusal,
         </div>
         ${warnings.map(warning => html`<p class="notice bad">${warning}</p>`)}
         ${unsearched ? html`<p class="quiet">${unsearched}</p>` : nothing}
-        ${listed(changes, changeList, refusal || 'No such change is recorded.')}
+        ${listed(changes, changeList, refusal || (isFiltered(route) ? 'No such change is recorded.' : 'No change is recorded.'))}
         ${next ? html`<button class="more" @click=${on.more}>Older</button>` : nothing}
       </section>
       <section class="card">

@@ -22,7 +22,7 @@ const LINES_SHOWN = 12;
 /** Opens the overview in `place`; it follows what happens until `signal` is aborted. */
 export function openOverview(place, signal) {
   const known = { status: undefined, health: undefined, members: [], samples: [], changes: undefined, lines: undefined, findings: undefined };
-  const draw = oncePerFrame(() => known.status && render(page(known), place), signal);
+  const draw = oncePerFrame(() => render(known.status ? page(known) : html`<p class="empty waiting">Waiting for the daemon…</p>`, place), signal);
   const take = found => {
     Object.assign(known, found);
     draw();
@@ -63,6 +63,7 @@ export function openOverview(place, signal) {
   follow('log', readChangesSoon, signal); // a line may name the user of a change
   follow('log', line => take({ lines: [line, ...(known.lines ?? [])].slice(0, LINES_SHOWN) }), signal);
   follow('gap', read, signal);
+  draw();
   repeatedly(look, LOOK_AGAIN_MILLIS, signal);
   repeatedly(sample, SAMPLES_AGAIN_MILLIS, signal);
   read();
