@@ -1,0 +1,42 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DiskLimitsTest {
+    private static final long MIB = 1 << 20;
+
+    @Test
+    void shouldMakeAnObserverGiveUpItsHistoryBeforeItHasToPause(@TempDir Path directory)
+            throws IOException {
+        // given a small disk, on which an observer is just above its pause
+        DataDirectory data = new DataDirectory(directory);
+        DiskLimits.setObserver(data, true);
+        long foreignBytes = DiskLimits.of(data, directory).foreignBytes();
+        long freeBytes = DiskLimits.LEFT_TO_PMXCFS_BYTES + MIB;
+
+        // when
+        DiskLimits limits = new DiskLimits(500 * MIB, freeBytes, MIB, foreignBytes);
+
+        // then
+        assertTrue(limits.isFull());
+        assertTrue(limits.reserveBytes() > freeBytes);
+        assertEquals(0, limits.derivedBytesMax());
+    }
+
+    @Test
+    void shouldLeaveNothingToPmxcfsAfterASwitchToTheService(@TempDir Path directory)
+            throws IOException {
+        DataDirectory data = new DataDirectory(directory);
+        DiskLimits.setObserver(data, true);
+
+        DiskLimits.setObserver(data, false);
+
+        assertEquals(0, DiskLimits.of(data, directory).foreignBytes());
+    }
+}
