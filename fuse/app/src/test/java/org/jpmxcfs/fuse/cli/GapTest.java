@@ -121,6 +121,17 @@ class GapTest {
     }
 
     @Test
+    @Tag("slow")
+    void shouldWarnInAnswersAboutThePresentWhileNothingIsRecorded() throws IOException {
+        node.stop();
+        DiskLimits.setObserver(node.data(), true);
+
+        assertWarns("does not record", run("blame", "100", "--json"));
+        assertWarns("does not record", run("diff", "100", "--json"));
+        assertWarns("does not record", run("query", "SELECT id FROM guests", "--json"));
+    }
+
+    @Test
     void shouldNameTheReasonOfADaemonThatRunsAndDoesNotRecord() throws IOException {
         Instant recorded = node.now();
         node.save(101);

@@ -37,7 +37,7 @@ public record RecordingCheck(DataDirectory data, Supplier<Optional<NodeStatus>> 
         }
     }
 
-    /** The warning for a list of changes that reaches to the present; empty if it is complete. */
+    /** The warning for an answer that reaches to the present; empty if it is complete. */
     public Optional<String> warning() throws IOException {
         return interruption().map(RecordingCheck::warningFor);
     }

@@ -156,6 +156,9 @@ public final class HistoryReader implements AutoCloseable {
         for (PastMoment end : Stream.of(from, to).flatMap(Optional::stream).toList()) {
             warnings.addAll(warnings(subject, end, maySee));
         }
+        if (to.isEmpty()) {
+            recording().warning().ifPresent(warnings::add);
+        }
         return List.copyOf(warnings);
     }
 
@@ -166,7 +169,7 @@ public final class HistoryReader implements AutoCloseable {
     public List<String> warningsOfSettings(
             Subject subject, Optional<PastMoment> at, Predicate<String> maySee) throws IOException {
         if (at.isEmpty()) {
-            return List.of();
+            return recording().warning().stream().toList();
         }
         PastMoment moment = at.get();
         List<String> warnings =
