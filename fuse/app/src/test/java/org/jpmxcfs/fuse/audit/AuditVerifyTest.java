@@ -163,6 +163,16 @@ class AuditVerifyTest {
     }
 
     @Test
+    void shouldSayThatAKeptHashMayBeOfAnEarlierJournal() throws IOException {
+        ChainHead head = record();
+
+        CommandRun run = verify("--known=%d:%s".formatted(head.index() + 1, head.hash()));
+
+        assertEquals(1, run.status());
+        assertTrue(run.out().contains("is of an earlier journal"), run::toString);
+    }
+
+    @Test
     void shouldFailForADamagedBaseOfTheArchive() throws IOException {
         // given
         try (StoredNode node = StoredNode.open(dir);

@@ -409,6 +409,11 @@ public final class AuditCommand {
                                                 begun.lastIndex(),
                                                 Facts.timeOfMillis(begun.timeMillis())));
             }
+            if (!answer.intact && !noted.isEmpty() && result.beginning().isPresent()) {
+                out.printf(
+                        "This hash chain began at %s. A hash for --known from before then is of an earlier journal, such as one that 'jpmxcfs db import' has replaced.%n",
+                        Facts.timeOfMillis(result.beginning().get().timeMillis()));
+            }
             if (answer.intact && answer.knownElsewhereIndex == 0) {
                 out.println(
                         "No hash kept elsewhere confirms this: root on this machine could have rewritten"
