@@ -226,9 +226,13 @@ public final class Timeline implements AutoCloseable {
         if (lastIndex == baseIndex()) {
             return "the history is empty";
         }
-        try (JournalReader reader = entries()) {
-            Instant first = Instant.ofEpochMilli(reader.next().timeMillis());
-            return "the history begins at %tF %<tT".formatted(first.atZone(ZoneId.systemDefault()));
+        return "the history begins at " + timeTextOf(baseIndex() + 1);
+    }
+
+    private String timeTextOf(long index) throws IOException {
+        try (JournalReader reader = entriesFrom(index)) {
+            Instant time = Instant.ofEpochMilli(reader.next().timeMillis());
+            return "%tF %<tT".formatted(time.atZone(ZoneId.systemDefault()));
         }
     }
 
@@ -555,8 +559,8 @@ public final class Timeline implements AutoCloseable {
         }
         if (end.isPresent()) {
             throw new UserException(
-                    "the history has a gap there, which ends at entry %d; 'jpmxcfs history' shows the changes before and after it"
-                            .formatted(end.getAsLong()));
+                    "the history has a gap there, which ends at entry %d (%s); 'jpmxcfs history' shows the changes before and after it"
+                            .formatted(end.getAsLong(), timeTextOf(end.getAsLong())));
         }
     }
 

@@ -190,6 +190,16 @@ class GapTest {
 
     @Test
     @Tag("slow")
+    void shouldSayWhenTheGapOfASnapshotEnds() throws IOException {
+        Instant time = missChanges(Outage.RAFT_SNAPSHOT);
+
+        CommandRun run = run("show", GUEST, "--at=" + time);
+
+        assertTrue(run.err().matches("(?s).*ends at entry \\d+ \\(202\\d-.*"), run::toString);
+    }
+
+    @Test
+    @Tag("slow")
     void shouldNotTakeAnEditForTheLostCreation() throws IOException {
         int created = saveInOwnSegment(102);
         long between = node.lastIndex();
