@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
@@ -44,6 +45,7 @@ import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PastFiles;
 import org.jpmxcfs.materializer.history.PathVersion;
@@ -103,9 +105,24 @@ public final class HistoryReader implements AutoCloseable {
         return view().coverage().gaps();
     }
 
-    /** Whether a gap deserves no mail: it is of a {@link PlannedStop}, and no setting differs. */
+    /** Whether a gap deserves no mail: it is of a {@link PlannedStop}, and left no difference. */
     public boolean isHarmless(Coverage.Gap gap) throws IOException {
-        return view().coverage().isPlanned(gap) && objectsChangedIn(gap).isEmpty();
+        if (!view().coverage().isPlanned(gap)) {
+            return false;
+        }
+        // Proxmox writes its generated files again at each boot.
+        ChangeFilter within =
+                new ChangeFilter(
+                        Optional.of(Moment.after(gap.firstIndex() - 1)),
+                        Optional.of(Moment.after(gap.lastIndex())),
+                        Optional.empty(),
+                        path ->
+                                !BackgroundPaths.isGenerated(path)
+                                        || path.endsWith("authorized_keys"));
+        return view()
+                .newest(ChangeQuery.of(Subject.OfPath.EVERYTHING, within), Integer.MAX_VALUE)
+                .stream()
+                .allMatch(takeover -> ChangeWords.of(takeover).isEmpty());
     }
 
     /** The labels of the objects that differ after a gap, over all its takeovers. */

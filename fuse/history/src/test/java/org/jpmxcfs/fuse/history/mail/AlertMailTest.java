@@ -208,7 +208,10 @@ class AlertMailTest {
     @Test
     void shouldMailTheGapOfARebootOnlyIfASettingDiffers() throws IOException {
         story.save("datacenter.cfg", "keyboard: de\n");
-        story.cutOff().save("nodes/node1/lrm_status", "{}").takeOverAfterReboot();
+        story.cutOff()
+                .save("nodes/node1/lrm_status", "{}")
+                .save("nodes/node1/ssh_known_hosts", "node1 ssh-rsa AAAA\n")
+                .takeOverAfterReboot();
         pass(4);
         assertEquals(List.of(), subjects());
 
@@ -217,6 +220,16 @@ class AlertMailTest {
         pass(4);
 
         assertTrue(mails().get(0).contains("; it changed 1 object"), mails()::toString);
+    }
+
+    @Test
+    void shouldMailTheGapOfARebootIfAFileWithoutSettingsDiffers() throws IOException {
+        story.save("hook.sh", "true\n");
+        story.cutOff().save("hook.sh", "false\n").takeOverAfterReboot();
+
+        pass(4);
+
+        assertEquals(1, subjects().size());
     }
 
     @Test
