@@ -47,8 +47,8 @@ public final class JournalFiles {
     private final List<Segment> selected = new ArrayList<>();
 
     /**
-     * Files of another journal, or of another fork of this one; and files before the newest
-     * selected segment whose first record is damaged.
+     * Files of another journal, or of another fork of this one. Also files with a damaged first
+     * record that precede the newest selected segment.
      */
     private final List<Path> rejected = new ArrayList<>();
 

@@ -32,27 +32,28 @@ import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * Infers the file tree at the end of a <em>gap</em>, a range of lost journal entries, from the
- * entries that follow the gap. The tree has one <em>row</em> of attributes for each <em>node</em>,
- * that is, for each file or directory.
+ * entries between the gap and a later, known tree. The tree has one <em>row</em> of attributes for
+ * each <em>node</em>, that is, for each file or directory.
  *
- * <p>Two trees are known: the one <em>before</em> the gap, and a later one, the <em>anchor</em>. A
- * <em>step</em> is an entry that increments the tree's version. A node is <em>old</em> if it
+ * <p>Two trees are known: the one <em>before</em> the gap, and the later one, the <em>anchor</em>.
+ * A <em>step</em> is an entry that increments the tree's version. A node is <em>old</em> if it
  * existed at the end of the gap. A node's inode is the version that created it, so the inode of an
  * old node is at most the version at the end of the gap.
  *
  * <p>For example, the anchor has version 50, and the entries create {@code a.tmp}, write it, rename
  * it to {@code a}, and delete {@code b}. These are four steps, so the gap ended with version 46.
  * Rows of the anchor that last changed at version 46 or earlier were the same at the end of the
- * gap. {@code b} is old. So is the former {@code a} that the rename has overwritten, if the tree
- * before the gap has one. The attributes of both are guessed.
+ * gap. {@code b} is old. The rename may have overwritten a former {@code a}, which counts as old
+ * too, unless there is proof that it did not exist. The attributes of these two old files are
+ * guessed.
  *
  * <p>The journal does not record which entries were refused. Few are, so an entry counts as a step
  * unless there is evidence against it. The result is therefore only a candidate, which a replay
  * must confirm.
  *
- * <p>An instance serves one possible end of the gap, on one thread. The caller first {@linkplain
- * #add adds} all entries after that end in order, and then asks for {@link #versions} and {@link
- * #rowsAt}. Neither of the known trees is changed.
+ * <p>An instance assumes that the gap ends at one given index, and is used by one thread. The
+ * caller first {@linkplain #add adds} all entries after that index in order, and then asks for
+ * {@link #versions} and {@link #rowsAt}. Neither of the known trees is changed.
  */
 final class TreeInference {
     /** The version of a row whose attributes are guessed. */
@@ -76,12 +77,12 @@ final class TreeInference {
         /** The last step that changed the node, counted from 1; 0 if there is none. */
         private long lastStep;
 
-        /** The cluster node that made the last step. {@link #mtime} is from the same step. */
+        /** The ID of the member that made the last step. {@link #mtime} is from the same step. */
         private int writer;
 
         private long mtime;
 
-        /** The first cluster node that set the mtime, which for a lock is its holder. */
+        /** The first member that set the mtime, which for a lock is its holder. */
         private OptionalInt holder = OptionalInt.empty();
 
         /** The inode that a transfer has put at this node's path. */

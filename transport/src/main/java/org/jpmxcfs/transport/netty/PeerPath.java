@@ -26,14 +26,16 @@ import org.slf4j.LoggerFactory;
  * dialled, the node with the higher ID closes the connection that it has dialled. At most one open
  * connection was dialled by the peer, because a new one replaces the previous one.
  *
- * <p>A <em>detour</em> is a path to an address that is not in the configuration. This node always
- * dials a detour itself. An incoming connection does not make a detour count as connected, since it
- * does not show that the address is right.
+ * <p>A <em>detour</em> is a path to an address that is not in the configuration, but was passed to
+ * {@link NettyLinks#setAddresses} as an additional one. The rules on IDs do not apply to it: this
+ * node always dials a detour itself. An incoming connection does not make a detour count as
+ * connected, since it does not show that the address is right.
  */
 final class PeerPath {
     /**
-     * Both nodes identify a path by its number. That is its link number, which says which of the
-     * peer's configured addresses it belongs to, plus this constant for a detour.
+     * Both nodes identify a path by its number. Each address belongs to one of the cluster's
+     * numbered networks, its <em>link</em>. A path to a configured address has the number of that
+     * link, and a detour has that number plus this constant.
      */
     static final int FIRST_DETOUR = LinkAddress.LINKS_MAX;
 

@@ -16,19 +16,18 @@ import java.util.Map;
  * contact renews the lease only after the replica has applied that index, and the renewed lease
  * runs from the time of the contact. The end of the lease never moves backwards.
  *
- * <p>Unlike election timeouts, these times include pauses of this process, because the state ages
- * during a pause too. A message that is read shortly after a pause may have arrived during it, so
- * it is dated to the beginning of the pause.
+ * <p>A <em>pause</em> is an interval between two calls of {@link #advance} that exceeds the longest
+ * election timeout, for example because the process was suspended or its thread waited for the
+ * disk. Election timeouts ignore pauses, but the lease does not, because the state ages during a
+ * pause too. A message that is read shortly after a pause may have arrived during it, so it is
+ * dated to the beginning of the pause.
  *
  * <p>Only the thread that owns the {@link Replica} uses this class.
  */
 final class LeaderContact {
     private record Contact(long committedIndex, long atNanos) {}
 
-    /**
-     * The time after a pause within which all messages that arrived during it are assumed to be
-     * read.
-     */
+    /** Messages queue up during a pause. Reading them is assumed to take at most this long. */
     private static final long BACKLOG_NANOS = RaftSettings.ELECTION_NANOS_MIN;
 
     private final int self;
@@ -95,8 +94,9 @@ final class LeaderContact {
     void advance(long newNanos, boolean wasStoring) {
         long elapsedNanos = newNanos - nowNanos;
         if (elapsedNanos > RaftSettings.ELECTION_NANOS_MAX) {
-            // Pauses in a row count one by one, or a slow disk would end the quorum. But messages
-            // that are too old for a lease must not look new because of one more pause.
+            // A slow disk causes many pauses in a row. Messages are dated to the latest one, since
+            // dating them to the first would end the lease. But messages that are too old for a
+            // lease must not look new because of one more pause.
             boolean hasExpiredBacklog = nowNanos - arrivalNanos() >= RaftSettings.LEASE_NANOS;
             if (!hasExpiredBacklog) {
                 pausedAtNanos = nowNanos;
