@@ -112,7 +112,7 @@ public record ServiceJobs(Map<String, String> types, Set<String> running) {
         Map<String, String> types = new HashMap<>();
         Set<String> running = new HashSet<>();
         for (String line : listing.lines().toList()) {
-            String[] fields = line.strip().split("\\s+");
+            String[] fields = line.strip().split("\\s+", -1);
             if (fields.length == 4) {
                 types.put(fields[1], fields[2]);
                 if (fields[3].equals("running")) {
