@@ -21,7 +21,6 @@ import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
@@ -107,36 +106,33 @@ public final class HistoryReader implements AutoCloseable {
 
     /** Whether a gap deserves no mail: it is of a {@link PlannedStop}, and left no difference. */
     public boolean isHarmless(Coverage.Gap gap) throws IOException {
-        if (!view().coverage().isPlanned(gap)) {
-            return false;
-        }
         // Proxmox writes its generated files again at each boot.
-        ChangeFilter within =
-                new ChangeFilter(
-                        Optional.of(Moment.after(gap.firstIndex() - 1)),
-                        Optional.of(Moment.after(gap.lastIndex())),
-                        Optional.empty(),
-                        path ->
-                                !BackgroundPaths.isGenerated(path)
-                                        || path.endsWith("authorized_keys"));
-        return view()
-                .newest(ChangeQuery.of(Subject.OfPath.EVERYTHING, within), Integer.MAX_VALUE)
-                .stream()
-                .allMatch(takeover -> ChangeWords.of(takeover).isEmpty());
+        Predicate<String> counts =
+                path -> !BackgroundPaths.isGenerated(path) || path.endsWith("authorized_keys");
+        return view().coverage().isPlanned(gap) && objectsChangedIn(gap, counts).isEmpty();
     }
 
-    /** The labels of the objects that differ after a gap, over all its takeovers. */
+    /** The labels of the objects and files that differ after a gap, over all its takeovers. */
     public Set<String> objectsChangedIn(Coverage.Gap gap) throws IOException {
-        Set<String> labels = new LinkedHashSet<>();
+        return objectsChangedIn(gap, ChangeFilter.ALL.path());
+    }
+
+    private Set<String> objectsChangedIn(Coverage.Gap gap, Predicate<String> path)
+            throws IOException {
         long after = gap.isStart() ? gap.firstIndex() : gap.firstIndex() - 1;
-        view().forEachBetween(
-                        after,
-                        gap.lastIndex(),
-                        false,
-                        takeover ->
-                                takeover.objects().stream()
-                                        .filter(object -> !object.isRoutine())
-                                        .forEach(object -> labels.add(object.label())));
+        ChangeFilter within =
+                new ChangeFilter(
+                        Optional.of(Moment.after(after)),
+                        Optional.of(Moment.after(gap.lastIndex())),
+                        Optional.empty(),
+                        path);
+        ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, within);
+        Set<String> labels = new LinkedHashSet<>();
+        for (Change takeover : view().newest(query, Integer.MAX_VALUE)) {
+            takeover.objects().stream()
+                    .filter(object -> !object.isRoutine())
+                    .forEach(object -> labels.add(object.label()));
+        }
         return labels;
     }
 

@@ -233,6 +233,30 @@ class AlertMailTest {
     }
 
     @Test
+    void shouldNameAFileWithoutSettingsThatDiffersAfterAGap() throws IOException {
+        story.save("ceph.conf", "[global]\nauth_client_required = cephx\n");
+        story.cutOff().save("ceph.conf", "[global]\nauth_client_required = none\n").takeOver();
+
+        pass(4);
+
+        String mail = mails().get(0);
+        assertTrue(mail.contains("it changed 1 object: file ceph.conf"), mail);
+        assertTrue(mail.contains("history -p"), mail);
+        assertFalse(mail.contains("no setting differs"), mail);
+    }
+
+    @Test
+    void shouldNameAGuestWhoseSnapshotDiffersAfterAGap() throws IOException {
+        String guest = "nodes/node1/qemu-server/100.conf";
+        story.save(guest, "memory: 512\n\n[old]\nmemory: 512\n");
+        story.cutOff().save(guest, "memory: 512\n\n[old]\nmemory: 64\n").takeOver();
+
+        pass(4);
+
+        assertTrue(mails().get(0).contains("it changed 1 object: vm 100"), mails()::toString);
+    }
+
+    @Test
     void shouldNotLetARebootHideTheGapBeforeIt() throws IOException {
         story.save("datacenter.cfg", "keyboard: de\n");
         story.cutOff().save("nodes/node1/lrm_status", "{}").takeOver();
