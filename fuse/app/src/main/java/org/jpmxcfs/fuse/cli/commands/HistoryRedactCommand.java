@@ -69,7 +69,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
                     "the system log (journalctl), log servers, and mails that were sent",
                     "Proxmox's logs of tasks and requests: /var/log/pve/tasks, /var/log/pveproxy",
                     "backups of guests, archives of 'jpmxcfs node backup', and exports to git",
-                    "copies of config.db, and free space of the disk");
+                    "the database of pmxcfs, copies of config.db, and free space of the disk");
 
     @Parameters(paramLabel = "PATH", description = TreePath.FORMS + ".")
     private String path;
