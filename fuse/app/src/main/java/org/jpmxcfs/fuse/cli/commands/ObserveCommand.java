@@ -126,6 +126,8 @@ public final class ObserveCommand extends PrintingCommand {
     }
 
     private void uninstall() throws IOException {
+        String stored = new ServiceUnit(root, ServiceUnit.OBSERVER).options();
+        String history = UnitOptions.parse(stored).dataDir().orElse(dataDir.toString());
         try (NodeSwitch units = new NodeSwitch(root, this::note)) {
             units.uninstallObserver();
         }
@@ -138,7 +140,7 @@ public final class ObserveCommand extends PrintingCommand {
                                 .formatted(e.getMessage()));
             }
         }
-        out.println("stopped; the history is kept in " + dataDir);
+        out.println("stopped; the history is kept in " + history);
     }
 
     private void observe() throws UserException {

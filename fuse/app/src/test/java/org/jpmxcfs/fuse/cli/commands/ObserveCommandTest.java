@@ -58,6 +58,20 @@ class ObserveCommandTest {
         CommandRun.assertRefused(settings + ", JPMXCFS_OBSERVE_OPTIONS: ", run);
     }
 
+    @Test
+    void shouldNameTheStoredDirectoryOfTheHistoryWhenItIsUninstalled() throws Exception {
+        // given
+        Path settings =
+                Files.createDirectories(directory.resolve("etc/default")).resolve("jpmxcfs");
+        Files.writeString(settings, "JPMXCFS_OBSERVE_OPTIONS=\"--data-dir=/srv/history\"\n");
+
+        // when
+        CommandRun run = CommandRun.of("observe", "--uninstall", "--root=" + directory);
+
+        // then
+        assertTrue(run.out().contains("the history is kept in /srv/history"), run::toString);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--for=1h", "--foreground"})
     void shouldRefuseWhatContradictsAService(String option) {

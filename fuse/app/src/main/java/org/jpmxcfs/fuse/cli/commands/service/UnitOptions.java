@@ -150,7 +150,7 @@ public record UnitOptions(List<String> options) {
     }
 
     /** The value of {@code --data-dir}. */
-    Optional<String> dataDir() {
+    public Optional<String> dataDir() {
         return value(DATA_DIR);
     }
 
