@@ -185,7 +185,8 @@ final class SwitchSteps {
 
     Step replaceObserver() {
         return new Step(
-                "stop and disable the observer; jpmxcfs continues its history",
+                "stop and disable the observer; jpmxcfs continues the history in "
+                        + DataDirectory.OBSERVED.path(),
                 () -> {
                     Files.createDirectories(observerRecord.getParent());
                     DurableFiles.replace(observerRecord, new byte[0]);
