@@ -43,7 +43,8 @@ final class CalendarText {
         YEAR("\\d{4}"),
         DAY("\\d\\d?"),
         CLOCK("\\d\\d?(:[\\d:.]+|(:[\\d:.]+)?[ap]m)"),
-        ZONE("[+-][\\d:]+|z|[a-z]{3,5}");
+        // Java prints a zone without a name as GMT+03:00. GMT+3 would mean the opposite in POSIX.
+        ZONE("[+-][\\d:]+|gmt[+-]\\d\\d:\\d\\d|z|[a-z]{3,5}");
 
         private final Pattern form;
 
@@ -214,7 +215,7 @@ final class CalendarText {
     /** A name such as CST has several meanings, of which that of the local zone is preferred. */
     private Instant inZone(LocalDateTime time, String zone) {
         String name = zone.toUpperCase(Locale.ROOT);
-        if (name.matches("[+-].*|Z|UTC|GMT")) {
+        if (name.matches("(GMT)?[+-].*|Z|UTC|GMT")) {
             return time.atZone(ZoneId.of(name)).toInstant();
         }
         List<ZoneOffset> offsets = offsets(Stream.of(now.getZone()), time, name);

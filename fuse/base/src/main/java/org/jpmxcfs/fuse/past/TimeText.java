@@ -23,8 +23,12 @@ public record TimeText(InstantSource clock, ZoneId zone) {
 
     private static final DateTimeFormatter LOCAL =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+
+    /**
+     * Has the locale of {@link CalendarText}. In the root locale, Java 25 names no zone but UTC.
+     */
     private static final DateTimeFormatter ZONED =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss z", Locale.ROOT);
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss z", Locale.US);
 
     /** Prints a time without its zone. */
     public static String local(long millis, ZoneId zone) {

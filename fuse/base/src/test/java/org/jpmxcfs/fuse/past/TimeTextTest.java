@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,6 +157,32 @@ class TimeTextTest {
 
     @ParameterizedTest
     @CsvSource({
+        "Asia/Tokyo, 2026-11-22 23:04:05 JST",
+        "Pacific/Auckland, 2026-11-23 03:04:05 NZDT",
+        "America/Los_Angeles, 2026-11-22 06:04:05 PST",
+        "Etc/GMT+3, 2026-11-22 11:04:05 GMT-03:00",
+        "UTC, 2026-11-22 14:04:05 UTC"
+    })
+    void shouldNameTheZoneOfATime(ZoneId zone, String expected) {
+        assertEquals(expected, TimeText.withZone(NOW.toEpochMilli(), zone));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2026-01-15T12:00:00Z", "2026-07-15T12:00:00Z"})
+    void shouldReadWhatItPrintsInEachZone(Instant time) {
+        Set<String> zoneIds = ZoneId.getAvailableZoneIds();
+        assertTrue(zoneIds.contains("Pacific/Chatham"));
+
+        for (String zoneId : zoneIds) {
+            ZoneId zone = ZoneId.of(zoneId);
+            String printed = TimeText.withZone(time.toEpochMilli(), zone);
+
+            assertEquals(time, new TimeText(InstantSource.fixed(NOW), zone).parse(printed), zoneId);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "2M, write 2min or 2months",
         "-1h 2M ago, write 2min or 2months",
         "01/02/2026, order of day and month",
@@ -201,6 +228,7 @@ class TimeTextTest {
                 "yesterday at nine",
                 "15:04 UTC",
                 "2026-11-22 15:04 +25",
+                "2026-11-21 15:04 GMT+3",
                 "2026-11-21 2026",
                 "Nov 2026",
                 "2026-11-21 afternoon",
