@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -36,7 +38,8 @@ class CollectedChangesTest {
     private static final GroupMember OTHER = new GroupMember(1, 10);
     private static final Epoch EPOCH = new Epoch(7, 100, 1, 10);
     private static final int SECONDS = 1000;
-    private static final List<String> PATHS = List.of("a", "b", "a/x", "b/x", "a/x/y", Tree.SEAL);
+    private static final List<String> PATHS = List.of("a", "b", "a/x", "b/x", "a/x/y");
+    private static final List<String> FILES = List.of("f", "g", "b/x");
 
     private final List<Node> nodes = new ArrayList<>();
     @TempDir private Path directory;
@@ -56,11 +59,19 @@ class CollectedChangesTest {
         final FileGroupDriver driver =
                 new FileGroupDriver(tree, followed, Runnable::run, () -> {}, status, () -> 0);
         final GroupLink.Events events = driver.link.new Events(0);
+        int selfRenameCount;
+        int lostTargetCount; // renames of a directory with entries over another file
+        int sealCount;
 
         Node() throws IOException {
             nodes.add(this);
-            stored.makeDirectory("priv");
-            stored.makeDirectory(TreePaths.OWN);
+            // The times of all rows are in the digest of a transfer, so none may be the real time.
+            apply(
+                    Stream.of("priv", TreePaths.OWN)
+                            .map(FileChange::makeDirectory)
+                            .map(CollectedChangesTest::ordered)
+                            .toList());
+            journal.writes.clear();
             driver.process(group -> group.setQuorate(true));
             driver.process(group -> group.join(SELF));
             events.changed(List.of(OTHER, SELF), List.of(SELF), List.of());
@@ -86,12 +97,25 @@ class CollectedChangesTest {
                     changes,
                     change -> Author.UNKNOWN,
                     (change, applied) -> {
-                        boolean mayLeave =
-                                applied.divergence() == FollowedTree.Divergence.STRUCTURE
-                                        || (applied.outcome().isDone() && tree.isSealed());
+                        boolean isDone = applied.outcome().isDone();
+                        boolean diverges =
+                                applied.divergence() == FollowedTree.Divergence.STRUCTURE;
+                        boolean seals = isDone && tree.isSealed();
+                        selfRenameCount += diverges && isDone ? 1 : 0;
+                        lostTargetCount += diverges && !isDone ? 1 : 0;
+                        sealCount += seals ? 1 : 0;
+                        boolean mayLeave = diverges || seals;
                         return results.add(applied + (mayLeave ? " " + stored.lastIndex() : ""));
                     });
             return results;
+        }
+
+        /** The number of writes that have cut a file. Each of them adds a transfer. */
+        long truncationCount() {
+            return journal.writes.stream()
+                    .flatMap(List::stream)
+                    .filter(entry -> entry.mutation() instanceof Transfer.Committed)
+                    .count();
         }
 
         List<List<Object>> entries() {
@@ -206,9 +230,7 @@ class CollectedChangesTest {
 
         for (int round = 0; round < 200; round++) {
             List<OrderedChange> changes =
-                    Stream.generate(() -> new OrderedChange(OTHER, SECONDS, change(random), 0))
-                            .limit(12)
-                            .toList();
+                    Stream.generate(() -> ordered(change(random))).limit(12).toList();
             batched.journal.batchCountMax = 1 + random.nextInt(12);
 
             // when
@@ -216,23 +238,45 @@ class CollectedChangesTest {
             changes.forEach(change -> expected.addAll(single.apply(List.of(change))));
 
             // then
-            assertEquals(expected, batched.apply(changes), "seed " + TestSeed.get());
+            assertIterableEquals(expected, batched.apply(changes), "results of round " + round);
         }
-        assertEquals(single.entries(), batched.entries(), "seed " + TestSeed.get());
+        assertIterableEquals(single.entries(), batched.entries(), "entries");
         assertTrue(batched.journal.writes.size() < single.journal.writes.size());
+
+        // These changes cannot share a write with others.
+        assertFrequent("truncating writes", batched.truncationCount());
+        assertFrequent("renames to the same path", batched.selfRenameCount);
+        assertFrequent("renames of a directory with entries", batched.lostTargetCount);
+        assertFrequent("seals", batched.sealCount);
     }
 
+    private static void assertFrequent(String changes, long count) {
+        assertTrue(count >= 10, "only " + count + " " + changes);
+    }
+
+    private static OrderedChange ordered(FileChange change) {
+        return new OrderedChange(OTHER, SECONDS, change, 0);
+    }
+
+    /** A sealed tree refuses all other changes, so the seal is deleted far more often than made. */
     private static FileChange change(Random random) {
         String path = PATHS.get(random.nextInt(PATHS.size()));
-        return switch (random.nextInt(10)) {
-            case 0 -> FileChange.create(path);
-            case 1, 2 -> FileChange.makeDirectory(path);
-            case 3, 4 -> FileChange.delete(path);
-            case 5, 6 -> FileChange.rename(path, PATHS.get(random.nextInt(PATHS.size())));
-            case 7 -> FileChange.requestUnlock(path, new byte[32]);
+        String file = FILES.get(random.nextInt(FILES.size()));
+        return switch (random.nextInt(24)) {
+            case 0 ->
+                    random.nextBoolean()
+                            ? FileChange.create(Tree.SEAL)
+                            : FileChange.rename(path, Tree.SEAL);
+            case 1, 2, 3, 4 -> FileChange.delete(Tree.SEAL);
+            case 5, 6 -> FileChange.create(file);
+            case 7, 8, 9, 10 -> FileChange.makeDirectory(path);
+            case 11, 12 -> FileChange.delete(path);
+            case 13, 14, 15, 16, 17 ->
+                    FileChange.rename(path, PATHS.get(random.nextInt(PATHS.size())));
+            case 18 -> FileChange.requestUnlock(path, new byte[32]);
             default ->
                     FileChange.write(
-                            path,
+                            file,
                             random.nextInt(3) * 50L,
                             new byte[random.nextInt(3) * 40],
                             random.nextBoolean());
