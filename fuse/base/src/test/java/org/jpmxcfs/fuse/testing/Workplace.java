@@ -65,7 +65,9 @@ public final class Workplace {
 
     /** Where something is mounted now. */
     public static List<Path> mounts() throws IOException {
-        return Files.readAllLines(MOUNTS, StandardCharsets.ISO_8859_1).stream()
+        // Unlike Files.readString, this accepts the path of another mount that is not UTF-8.
+        return new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8)
+                .lines()
                 .map(line -> Path.of(line.split(" ")[1].replace("\\040", " ")))
                 .toList();
     }
