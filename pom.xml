@@ -57,8 +57,9 @@
     <jvm.native/>
     <!-- Native parts and scratch files of libraries stay in target, whatever ends a test. -->
     <jvm.properties>-Dorg.sqlite.tmpdir="${project.build.directory}" -Dproject.build.directory="${project.build.directory}" -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Djava.awt.headless=true</jvm.properties>
-    <!-- A test that hangs is interrupted, and the stacks of its threads are printed. Preparations may have to download a system. -->
-    <test.jvm.limits>-Xmx2g -Djunit.jupiter.execution.timeout.default=20m -Djunit.jupiter.execution.timeout.lifecycle.method.default=60m -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.limits>
+    <!-- Sets the environment of all tests. -->
+    <test.jvm>${maven.multiModuleProjectDirectory}/.mvn/test-jvm/bin/java</test.jvm>
+    <test.jvm.limits>-Xmx2g</test.jvm.limits>
     <!-- Tests are short: the second compiler and a collector with threads of its own would cost more than they save. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
 
@@ -422,13 +423,9 @@
             <excludedGroups>${test.excluded}</excludedGroups>
             <!-- The same order everywhere. It begins the classes that wait longest early, beside those that compute. -->
             <runOrder>reversealphabetical</runOrder>
-            <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->
+            <jvm>${test.jvm}</jvm>
             <environmentVariables>
-              <LC_ALL>C.UTF-8</LC_ALL>
-              <!-- Commands must not find a node that the user has mounted. -->
-              <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
-              <!-- Otherwise the machine's dirty pages would decide how a journal is written. -->
-              <JPMXCFS_TEST_DISK_BUSY>false</JPMXCFS_TEST_DISK_BUSY>
+              <FOR_TESTS_JAVA_HOME>${java.home}</FOR_TESTS_JAVA_HOME>
             </environmentVariables>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short} ${test.jvm.rounds}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -445,8 +442,9 @@
             <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
               <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
             </statelessTestsetReporter>
+            <jvm>${test.jvm}</jvm>
             <environmentVariables>
-              <JPMXCFS_TEST_DISK_BUSY>false</JPMXCFS_TEST_DISK_BUSY>
+              <FOR_TESTS_JAVA_HOME>${java.home}</FOR_TESTS_JAVA_HOME>
             </environmentVariables>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>

@@ -104,7 +104,7 @@
                   <groups>!mapped</groups>
                   <reportNameSuffix>busy</reportNameSuffix>
                   <environmentVariables>
-                    <JPMXCFS_TEST_DISK_BUSY>true</JPMXCFS_TEST_DISK_BUSY>
+                    <FOR_TESTS_JPMXCFS_TEST_DISK_BUSY>true</FOR_TESTS_JPMXCFS_TEST_DISK_BUSY>
                   </environmentVariables>
                 </configuration>
               </execution>

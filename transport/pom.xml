@@ -57,7 +57,7 @@
         <configuration>
           <environmentVariables>
             <!-- glibc overwrites freed memory, so a use of it in libqb or libcpg fails every time. -->
-            <MALLOC_PERTURB_>165</MALLOC_PERTURB_>
+            <FOR_TESTS_MALLOC_PERTURB_>165</FOR_TESTS_MALLOC_PERTURB_>
           </environmentVariables>
         </configuration>
       </plugin>

@@ -229,8 +229,9 @@ maven_errors() {
     grep -m 12 '^\[ERROR\]' "$1" | grep -v -e 'Help 1' -e 'Re-run Maven' -e 'To see the full' -e '^\[ERROR\] *$' >&2 || true
 }
 
+# Java reads the path of the checkout by the locale, and the user's locale may not be installed.
 run_maven() {
-    (cd "$root" && JAVA_HOME=$java_home mvn -B "$@" 2>&1 </dev/null)
+    (cd "$root" && JAVA_HOME=$java_home LC_ALL=C.UTF-8 mvn -B "$@" 2>&1 </dev/null)
 }
 
 # Gives what root has written into the checkout of another user to that user, who could not build any more.

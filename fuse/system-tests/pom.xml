@@ -96,15 +96,13 @@
           <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
           <!-- The same order everywhere, which ends with tests that compute, not with those that wait. -->
           <runOrder>reversealphabetical</runOrder>
-          <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->
           <environmentVariables>
-            <LC_ALL>C.UTF-8</LC_ALL>
             <!-- Daemons are as short-lived as tests. This does not reach booted systems; SystemdIT has the default options. -->
-            <JPMXCFS_JAVA_OPTS>${test.jvm.short} -XX:CompileThresholdScaling=2 -XX:ThreadPriorityPolicy=0</JPMXCFS_JAVA_OPTS>
+            <FOR_TESTS_JPMXCFS_JAVA_OPTS>${test.jvm.short} -XX:CompileThresholdScaling=2 -XX:ThreadPriorityPolicy=0</FOR_TESTS_JPMXCFS_JAVA_OPTS>
             <!-- A history process that no test asks would cost each daemon 2 s of processor time. -->
-            <JPMXCFS_TEST_HISTORY_ON_REQUEST>true</JPMXCFS_TEST_HISTORY_ON_REQUEST>
+            <FOR_TESTS_JPMXCFS_TEST_HISTORY_ON_REQUEST>true</FOR_TESTS_JPMXCFS_TEST_HISTORY_ON_REQUEST>
             <!-- A busy machine may need it; only what hangs is ended. -->
-            <JPMXCFS_MOUNT_TIMEOUT>600</JPMXCFS_MOUNT_TIMEOUT>
+            <FOR_TESTS_JPMXCFS_MOUNT_TIMEOUT>600</FOR_TESTS_JPMXCFS_MOUNT_TIMEOUT>
           </environmentVariables>
         </configuration>
         <executions>

@@ -102,6 +102,10 @@ done
 mount --mkdir --bind "$5" /mnt/nas
 mkdir -p /run/lock /root/fuse/bin
 echo "$1" >/etc/hostname
+# The zone is the system's, as on a user's node: with the variable, the history process would run no command.
+ln -sf /usr/share/zoneinfo/Etc/UTC /etc/localtime
+echo Etc/UTC >/etc/timezone
+unset TZ
 printf '127.0.0.1 localhost\n192.168.1.%s %s\n' "$2" "$1" >/etc/hosts
 # As after a login of root. A kernel without auditing has no such file.
 echo 0 2>/dev/null >/proc/self/loginuid || true

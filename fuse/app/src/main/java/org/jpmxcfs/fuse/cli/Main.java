@@ -60,7 +60,7 @@ public final class Main implements CommandHost.Program {
         Processes.nameSelf();
         if (List.of(args).equals(List.of("--history-process"))) {
             HeapLimit.begin();
-            HistoryProcess.serve(node -> new CommandHost(new Main(), node, CommandHost.TIME_LIMIT));
+            HistoryProcess.serve(node -> CommandHost.ofThisProcess(new Main(), node));
             System.exit(0);
         }
         PrintWriter out = writer(FileDescriptor.out);

@@ -866,6 +866,7 @@ class LauncherTest {
                         .redirectError(err.toFile());
         String path = dir.resolve("path") + ":" + System.getenv("PATH");
         builder.environment().put("PATH", path);
+        builder.environment().remove("TZ"); // with it, the launcher asks no daemon
         builder.environment().put("JAVA_HOME", dir.resolve("java").toString());
         builder.environment().put("JPMXCFS_JAVA_OPTS", javaOptions);
         builder.environment().put("JPMXCFS_MOUNT_TIMEOUT", mountTimeout);

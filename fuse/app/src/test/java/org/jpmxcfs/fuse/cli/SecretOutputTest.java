@@ -89,7 +89,7 @@ class SecretOutputTest {
                         HistoryService.ofCommand(data, Optional::empty, Optional::empty),
                         new Handlers());
         Request.Output output =
-                new CommandHost(Main::commandLine, node, Duration.ofMinutes(5))
+                new CommandHost(Main::commandLine, node, Duration.ofMinutes(5), () -> true)
                         .handle(new Request.Run(List.of(words), "/mnt/pve", 80, false, ""));
         return new String(output.out(), StandardCharsets.UTF_8);
     }

@@ -33,6 +33,8 @@ public final class BootedSystem implements AutoCloseable {
     private static final Path KEPT =
             Path.of(System.getProperty("user.home"), ".cache/jpmxcfs/bookworm-3");
     private static final String MIRROR = "http://deb.debian.org/debian";
+    private static final String PROXY =
+            "http_proxy=" + System.getenv().getOrDefault("JPMXCFS_TEST_PROXY", "");
     private static final Duration MAKING = Duration.ofMinutes(45);
     private static final long STOPPING_SECONDS = 60;
 
@@ -244,6 +246,7 @@ public final class BootedSystem implements AutoCloseable {
                                 // From systemd 256 on, two systems cannot have the same name.
                                 "--machine=" + name,
                                 "--hostname=system",
+                                "--timezone=off", // it keeps UTC
                                 "--boot",
                                 "--register=no",
                                 "--keep-unit",
@@ -292,7 +295,9 @@ public final class BootedSystem implements AutoCloseable {
                 Path.of("/etc/resolv.conf"),
                 file("/etc/resolv.conf"),
                 StandardCopyOption.REPLACE_EXISTING);
-        CommandRun.of("nsenter", "-t", first(), "--mount", "--pid", "--", "sh", "-ec", script)
+        CommandRun.of(
+                        "nsenter", "-t", first(), "--mount", "--pid", "--", "env", PROXY, "sh",
+                        "-ec", script)
                 .requireSuccess();
     }
 
@@ -351,8 +356,9 @@ public final class BootedSystem implements AutoCloseable {
         }
     }
 
+    /** As for root on a user's node: with {@code TZ}, the history process would run no command. */
     private List<String> entering() {
-        return List.of("nsenter", "-t", first(), "--all", "--");
+        return List.of("nsenter", "-t", first(), "--all", "--", "env", "-u", "TZ", "HOME=/root");
     }
 
     /** Its first process. While it starts, systemd-nspawn has others before the one that stays. */
@@ -429,7 +435,8 @@ public final class BootedSystem implements AutoCloseable {
                         "--quiet",
                         "--directory=" + root,
                         "--machine=jpmxcfs-" + UUID.randomUUID()));
-        command.addAll(List.of("--register=no", "--keep-unit", "--private-network"));
+        command.addAll(
+                List.of("--register=no", "--keep-unit", "--private-network", "--timezone=off"));
         command.addAll(List.of("--bind=/dev/fuse", "--bind-ro=" + PACKAGE + ":/run/jpmxcfs.deb"));
         command.addAll(List.of("env", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", INSTALL));
         CommandRun.of(MAKING, command).requireSuccess();
@@ -441,6 +448,8 @@ public final class BootedSystem implements AutoCloseable {
                 CommandRun.of(
                         MAKING,
                         List.of(
+                                "env",
+                                PROXY,
                                 "debootstrap",
                                 "--variant=minbase",
                                 "--include=" + PACKAGES,

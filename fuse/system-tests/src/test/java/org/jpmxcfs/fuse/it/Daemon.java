@@ -42,6 +42,16 @@ public final class Daemon implements AutoCloseable {
     private static final Set<String> OF_ITS_OWN =
             Set.of("mount", "umount", "status", "health", "check", "service");
 
+    /**
+     * Runs the command that follows it in UTC, but without the variable {@code TZ}. With that
+     * variable, the history process would run no command, unlike on a user's node.
+     */
+    private static final List<String> WITHOUT_TZ =
+            List.of(
+                    "sh",
+                    "-c",
+                    "unset TZ; JPMXCFS_JAVA_OPTS=\"-Duser.timezone=UTC $JPMXCFS_JAVA_OPTS\" exec \"$0\" \"$@\"");
+
     private final Path root;
     private final List<String> entering;
     private final List<String> identity;
@@ -407,6 +417,7 @@ public final class Daemon implements AutoCloseable {
 
     private List<String> command(String... arguments) {
         List<String> command = new ArrayList<>(entering);
+        command.addAll(WITHOUT_TZ);
         command.add(program.toString());
         command.addAll(List.of(arguments));
         return command;

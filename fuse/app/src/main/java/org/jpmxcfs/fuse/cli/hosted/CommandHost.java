@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.historyprocess.NodeView;
@@ -42,8 +43,8 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
     private final Program program;
     private final NodeView node;
     private final Duration timeLimit;
+    private final BooleanSupplier hasSystemZone;
     private final ExecutorService thread = DaemonThreads.pool("command", 1, WAITING_MAX);
-    private final Optional<Path> zoneAtStart = zone();
 
     /** Makes the command line that knows the command with these words. */
     @FunctionalInterface
@@ -51,11 +52,28 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
         CommandLine commandLineFor(PrintWriter out, PrintWriter err, String... words);
     }
 
-    /** The time limit of a command includes its wait for others. */
-    public CommandHost(Program program, NodeView node, Duration timeLimit) {
+    /**
+     * Makes a host with a thread for its commands.
+     *
+     * @param timeLimit of a command, including its wait for others
+     * @param hasSystemZone whether this process has the time zone that a new one would get
+     */
+    public CommandHost(
+            Program program, NodeView node, Duration timeLimit, BooleanSupplier hasSystemZone) {
         this.program = program;
         this.node = node;
         this.timeLimit = timeLimit;
+        this.hasSystemZone = hasSystemZone;
+    }
+
+    /** The host of the history process. Java reads the zone once, so it misses a later change. */
+    public static CommandHost ofThisProcess(Program program, NodeView node) {
+        Optional<Path> zoneAtStart = zone();
+        return new CommandHost(
+                program,
+                node,
+                TIME_LIMIT,
+                () -> System.getenv("TZ") == null && zone().equals(zoneAtStart));
     }
 
     @Override
@@ -86,8 +104,7 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
         if (!request.build().equals(ProgramVersion.build())) {
             throw refusal("it is of another build");
         }
-        // Java reads the zone once.
-        if (System.getenv("TZ") != null || !zone().equals(zoneAtStart)) {
+        if (!hasSystemZone.getAsBoolean()) {
             throw refusal("it has another time zone than the system");
         }
         if (request.words().stream().anyMatch(word -> word.startsWith("@"))) {

@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.historyprocess.NodeView;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,9 @@ class CommandHostTest {
                     null,
                     null,
                     new Handlers());
+
+    private final CommandHost.Program program =
+            (out, err, words) -> new CommandLine(new Example()).setOut(out).setErr(err);
 
     private Duration timeLimit = Duration.ofMinutes(5);
     private CommandHost host;
@@ -146,6 +150,14 @@ class CommandHostTest {
     }
 
     @Test
+    void shouldRefuseIfTheEnvironmentSetsTheZone() {
+        assertEquals("UTC", System.getenv("TZ"));
+        host = CommandHost.ofThisProcess(program, node);
+
+        assertRefused("another time zone");
+    }
+
+    @Test
     void shouldEndACommandThatPrintsTooMuch() {
         body = command -> Terminal.rawOutput().write(new byte[3 << 20]);
 
@@ -174,9 +186,14 @@ class CommandHostTest {
                 };
 
         // when; on a busy machine the time may be over before it begins
-        do {
-            assertThrows(RefusedException.class, this::run);
-        } while (!begun.tryAcquire(1, TimeUnit.SECONDS));
+        boolean hasBegun =
+                Polling.await(
+                        Duration.ofMinutes(1),
+                        () -> {
+                            assertThrows(RefusedException.class, this::run);
+                            return begun.tryAcquire(1, TimeUnit.SECONDS);
+                        });
+        assertTrue(hasBegun);
         assertThrows(RefusedException.class, this::run);
 
         // then
@@ -196,9 +213,7 @@ class CommandHostTest {
 
     private CommandHost host() {
         if (host == null) {
-            CommandHost.Program program =
-                    (out, err, words) -> new CommandLine(new Example()).setOut(out).setErr(err);
-            host = new CommandHost(program, node, timeLimit);
+            host = new CommandHost(program, node, timeLimit, () -> true);
         }
         return host;
     }
