@@ -34,7 +34,7 @@ public final class Facts {
     private static final Pattern HASH = Pattern.compile("([0-9a-f]{12})[0-9a-f]{52}");
 
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
 
     private static final DateTimeFormatter JSON_TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
@@ -116,7 +116,7 @@ public final class Facts {
     }
 
     public static String time(Instant time) {
-        return TIME.format(time);
+        return TIME.format(time.atZone(ZoneId.systemDefault()));
     }
 
     public static String timeOfMillis(long millis) {
