@@ -71,6 +71,35 @@ jobs:
             **/target/surefire-reports/
             **/target/failsafe-reports/
 
+  unusual:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container:
+      image: debian:13
+      options: --init --privileged # an ordinary user mounts the demo
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      # The newest Java that we support, the locale that the job sets, and another zone of the system than the job's.
+      - run: |
+          apt-get install -y --no-install-recommends locales openjdk-25-jdk-headless tzdata
+          localedef -i de_DE -f UTF-8 de_DE.UTF-8
+          ln -sf /usr/share/zoneinfo/America/Los_Angeles /etc/localtime
+      - uses: actions/checkout@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ github.job }}-${{ hashFiles('pom.xml', '*/pom.xml', 'fuse/*/pom.xml', '.ci/*') }}
+          restore-keys: maven-${{ github.job }}-
+      - run: .ci/run unusual
+        env:
+          JAVA_HOME: /usr/lib/jvm/java-25-openjdk-amd64
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: unusual-reports
+          path: target/unusual/
+
   benchmarks:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -132,11 +161,12 @@ jobs:
           name: long-reports-debian-${{ matrix.debian }}
           path: |
             target/test.log
+            **/target/surefire-reports/
             **/target/failsafe-reports/
 
   release:
     if: startsWith(github.ref, 'refs/tags/')
-    needs: [unit, system, benchmarks, long]
+    needs: [unit, system, unusual, benchmarks, long]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

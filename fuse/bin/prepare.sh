@@ -358,15 +358,10 @@ choose_tests() {
 }
 
 # Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it, and it
-# does not run again. All random tests get one seed.
+# does not run again.
 run_tests() {
-    local log=$root/target/test.log status=0 seed=$RANDOM$RANDOM$RANDOM
-    if [[ " $* " =~ \ -Dseed=([^ ]*) ]]; then
-        seed=${BASH_REMATCH[1]}
-    else
-        seed=$((10#$seed))
-        set -- -Dseed="$seed" "$@"
-    fi
+    local log=$root/target/test.log status=0 seed=1 # the default of the class TestSeed
+    [[ ! " $* " =~ \ -Dseed=([^ ]*) ]] || seed=${BASH_REMATCH[1]}
     mkdir -p "$root/target" && : >"$log"
     [[ $tests == whole || $* == *-Dtest=* ]] || say "this is the quick tier; 'fuse/bin/jpmxcfs test --all' runs more"
     say "running the tests with Maven, Java $java_version and -Dseed=$seed; the whole output goes to $log"

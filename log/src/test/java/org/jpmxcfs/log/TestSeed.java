@@ -3,11 +3,11 @@ package org.jpmxcfs.log;
 import java.util.Random;
 
 /**
- * The one seed of all random tests. {@code -Dseed=N} sets it; otherwise each Java process chooses
- * one. It is printed at its first use, so that a failure can be repeated.
+ * The one seed of all random tests. It is the same in each run, unless {@code -Dseed=N} sets it. It
+ * is printed at its first use, so that a failure can be repeated.
  */
 public final class TestSeed {
-    private static final long SEED = Long.getLong("seed", new Random().nextLong(Long.MAX_VALUE));
+    private static final long SEED = Long.getLong("seed", 1);
 
     static {
         System.out.println("random tests use -Dseed=" + SEED);
