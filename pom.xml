@@ -71,6 +71,10 @@
     <it.excluded>long,timed</it.excluded>
     <!-- Lowers the rounds of random tests. -->
     <test.jvm.rounds>-Dsimulation.seeds=100</test.jvm.rounds>
+    <!-- Timeouts of a unit test, of a test named *IT, and of the preparation of the latter, which may download a system. -->
+    <test.timeout>5m</test.timeout>
+    <it.timeout>5m</it.timeout>
+    <it.preparation.timeout>5m</it.preparation.timeout>
     <!-- JVMs for a module's unit tests, and for its tests named *IT. Processor time limits both. -->
     <test.forks>2</test.forks>
     <it.forks>4</it.forks>
@@ -427,6 +431,9 @@
             <environmentVariables>
               <FOR_TESTS_JAVA_HOME>${java.home}</FOR_TESTS_JAVA_HOME>
             </environmentVariables>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short} ${test.jvm.rounds}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -446,6 +453,10 @@
             <environmentVariables>
               <FOR_TESTS_JAVA_HOME>${java.home}</FOR_TESTS_JAVA_HOME>
             </environmentVariables>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${it.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.lifecycle.method.default>${it.preparation.timeout}</junit.jupiter.execution.timeout.lifecycle.method.default>
+            </systemPropertyVariables>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -578,6 +589,9 @@
         <test.excluded/>
         <it.groups/>
         <test.jvm.rounds/>
+        <test.timeout>20m</test.timeout>
+        <it.timeout>20m</it.timeout>
+        <it.preparation.timeout>60m</it.preparation.timeout>
         <!-- Slow tests often wait. -->
         <test.forks>3</test.forks>
       </properties>
@@ -604,6 +618,8 @@
       <properties>
         <it.groups>long</it.groups>
         <it.excluded/>
+        <it.timeout>20m</it.timeout>
+        <it.preparation.timeout>60m</it.preparation.timeout>
       </properties>
       <build>
         <plugins>
@@ -639,6 +655,8 @@
       <properties>
         <it.groups/>
         <it.excluded/>
+        <it.timeout>20m</it.timeout>
+        <it.preparation.timeout>60m</it.preparation.timeout>
       </properties>
     </profile>
     <!-- Jars of sources and Javadoc, for users of the libraries: see docs/internals/libraries.md. -->

@@ -57,7 +57,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- For SkipReporter. -->
+        <!-- For SkipReporter and HangWatch. -->
         <dependency>
           <groupId>org.junit.platform</groupId>
           <artifactId>junit-platform-launcher</artifactId>

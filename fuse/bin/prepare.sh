@@ -373,13 +373,19 @@ run_tests() {
     summarize_tests "$log" "$status" "$seed"
 }
 
-# Prints Surefire's lines as they come, and where Maven is.
+# Prints Surefire's lines as they come, where Maven is, and the stacks of the threads of a test that hangs.
 show_tests() {
-    local line
+    local line is_stack=
     while IFS= read -r line; do
         printf '%s\n' "$line" >>"$1"
         case $line in
+            'Thread "'*) is_stack=true ;;
+            $'\tat '*) ;;
+            *) is_stack= ;;
+        esac
+        case $line in
             *'Building jpmxcfs'* | *'Tests run:'* | '[ERROR]'* | *BENCH*) printf '%s\n' "$line" ;;
+            *) [[ -z $is_stack ]] || printf '%s\n' "$line" ;;
         esac
     done
 }
@@ -406,7 +412,7 @@ summarize_tests() {
         if [[ $line =~ Tests\ run:\ ([0-9]+),\ Failures:\ ([0-9]+),\ Errors:\ ([0-9]+),\ Skipped:\ ([0-9]+)$ ]]; then
             run=$((run + BASH_REMATCH[1] - BASH_REMATCH[4]))
             failed=$((failed + BASH_REMATCH[2] + BASH_REMATCH[3]))
-        elif [[ $line =~ ^\[ERROR\]\ +([A-Za-z]+(Test|IT)[.:>].*) ]]; then
+        elif [[ $line =~ ^\[ERROR\]\ +([A-Za-z]+(Test|IT)[.:>$].*) ]]; then
             names+=("${BASH_REMATCH[1]:0:400}")
         elif [[ $line =~ ^\[INFO\]\ (jpmxcfs.*[a-z])\ \.+\ SKIPPED ]]; then
             modules+=", ${BASH_REMATCH[1]}"

@@ -784,6 +784,25 @@ class LauncherTest {
                 summary.replaceFirst("in \\d+ s", "in 0 s"));
     }
 
+    @Test
+    void shouldShowTheStacksAndTheNameOfATestThatHangs() throws Exception {
+        // given
+        String hang = "[ERROR] DriftTest.shouldEnd: hangs for 360 s, so its JVM is ended";
+        String report = hang + "\nThread \"main\" WAITING\n\tat org.a.DriftTest.shouldEnd";
+        Path output =
+                Files.writeString(dir.resolve("output"), report + "\nlogged\n\tat org.a.Other\n");
+        Path log = dir.resolve("test.log");
+
+        // when
+        String shown = bash("show_tests " + log + " <" + output);
+        String summary = bash("summarize_tests " + log + " 1 1 || echo failed");
+
+        // then
+        assertEquals(report, shown);
+        assertTrue(summary.contains("\n  DriftTest.shouldEnd: hangs"), summary);
+        assertTrue(summary.endsWith("failed"), summary);
+    }
+
     /** The packages that a machine without any would get. */
     private static String missingForTests(String arguments) throws Exception {
         return bash(
