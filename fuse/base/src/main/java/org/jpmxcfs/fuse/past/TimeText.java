@@ -35,8 +35,13 @@ public record TimeText(InstantSource clock, ZoneId zone) {
         return LOCAL.format(Instant.ofEpochMilli(millis).atZone(zone));
     }
 
+    /** Prints a time with the name of its zone, or with an offset such as {@code GMT+03:00}. */
     public static String withZone(long millis, ZoneId zone) {
-        return ZONED.format(Instant.ofEpochMilli(millis).atZone(zone));
+        ZonedDateTime time = Instant.ofEpochMilli(millis).atZone(zone);
+        String text = ZONED.format(time);
+        // Java 25 calls a summer time GMT if it has a name only for the zone's winter time.
+        boolean lacksOffset = text.endsWith("GMT") && time.getOffset().getTotalSeconds() != 0;
+        return lacksOffset ? text + time.getOffset() : text;
     }
 
     /** Prints {@code from TIME to TIME}. A wrong clock may have put the start after the end. */
@@ -59,7 +64,7 @@ public record TimeText(InstantSource clock, ZoneId zone) {
         if (time.isAfter(now.toInstant())) {
             throw new IllegalArgumentException(
                     "'%s' is in the future: it is %s now; give a past time"
-                            .formatted(text, ZONED.format(now)));
+                            .formatted(text, withZone(now.toInstant().toEpochMilli(), zone)));
         }
         return time;
     }
