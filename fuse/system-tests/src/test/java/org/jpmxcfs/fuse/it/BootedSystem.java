@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Lan;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.Checkout;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -116,8 +117,8 @@ public final class BootedSystem implements AutoCloseable {
         CommandRun.of(
                         "sh",
                         "-c",
-                        "ldd '%s' | grep -oE '/[^ ]+' | grep -vE '/(libc|libm|ld-linux[^/]*)[.]so' | xargs cp -Lt '%s'"
-                                .formatted(program, libraries))
+                        "ldd %s | grep -oE '/[^ ]+' | grep -vE '/(libc|libm|ld-linux[^/]*)[.]so' | xargs cp -Lt %s"
+                                .formatted(ShellWord.of(program), ShellWord.of(libraries)))
                 .requireSuccess();
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -194,7 +195,8 @@ public final class Daemon implements AutoCloseable {
 
     /** {@code rm -r} in its data directory, or of it for "". Files may come back meanwhile. */
     public void deleteData(String pattern) {
-        CommandRun removal = CommandRun.of("sh", "-c", "LC_ALL=C rm -r " + data(pattern));
+        CommandRun removal =
+                CommandRun.of("sh", "-c", "LC_ALL=C rm -r " + ShellWord.of(data) + "/" + pattern);
         assertTrue(
                 removal.err().lines().allMatch(line -> line.endsWith("Directory not empty")),
                 removal::toString);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -57,7 +58,7 @@ class DeletedFilesIT {
         // given: the first does not notice the deletion before the second has begun
         ProcessHandle first = daemon.process();
         shell("kill -STOP " + first.pid());
-        shell("rm -r " + daemon.data());
+        shell("rm -r " + ShellWord.of(daemon.data()));
         Path elsewhere = Files.createDirectory(daemon.beside("elsewhere"));
         daemon.run(
                         "mount",

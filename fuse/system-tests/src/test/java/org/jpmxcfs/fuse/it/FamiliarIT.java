@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.Flock;
@@ -303,7 +304,11 @@ class FamiliarIT {
                                 daemon.mount("file") + "")
                         .start();
         try {
-            String open = "ls -l /proc/" + client.pid() + "/fd | grep -q " + daemon.mount();
+            String open =
+                    "ls -l /proc/"
+                            + client.pid()
+                            + "/fd | grep -qF "
+                            + ShellWord.of(daemon.mount());
             Until.holds("it has come", () -> CommandRun.of("sh", "-c", open).status() == 0);
 
             // when

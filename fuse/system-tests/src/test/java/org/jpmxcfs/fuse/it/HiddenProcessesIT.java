@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -23,7 +24,7 @@ class HiddenProcessesIT {
         // given
         Path root = Workplace.fresh(HiddenProcessesIT.class);
         try (Daemon daemon = Daemon.at(root)) {
-            String mount = daemon.mount().toString();
+            String mount = ShellWord.of(daemon.mount());
             String script =
                     String.join(
                             " && ",
@@ -45,7 +46,11 @@ class HiddenProcessesIT {
                             "sh",
                             "-c",
                             script.formatted(
-                                    capabilities(), Daemon.launcher(), mount, daemon.data(), root));
+                                    capabilities(),
+                                    ShellWord.of(Daemon.launcher()),
+                                    mount,
+                                    ShellWord.of(daemon.data()),
+                                    ShellWord.of(root)));
 
             // then
             run.requireSuccess();

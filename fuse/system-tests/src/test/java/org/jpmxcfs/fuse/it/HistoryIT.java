@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.Polling;
@@ -137,7 +138,10 @@ class HistoryIT {
 
         for (String command : List.of("show --at=now", "diff --from=" + before, "history -p")) {
             // when
-            String line = "PAGER=cat %s %s %s".formatted(Daemon.launcher(), command, file);
+            String line =
+                    "PAGER=cat %s %s %s"
+                            .formatted(
+                                    ShellWord.of(Daemon.launcher()), command, ShellWord.of(file));
             String shown = TypedCommand.of(BASH, line, "").shown();
 
             // then
@@ -151,7 +155,10 @@ class HistoryIT {
     void shouldAskWhoeverTypesARestoreButNoScript() throws Exception {
         // given
         Path guest = Files.writeString(daemon.mount(config), "cores: 1\n");
-        String restore = "%s restore %s --at=%d".formatted(Daemon.launcher(), guest, lastIndex());
+        String restore =
+                "%s restore %s --at=%d"
+                        .formatted(
+                                ShellWord.of(Daemon.launcher()), ShellWord.of(guest), lastIndex());
         Path script = Files.writeString(daemon.beside("restore.sh"), restore + "\n");
         Files.writeString(guest, "cores: 2\n");
 
@@ -167,7 +174,7 @@ class HistoryIT {
         assertEquals("cores: 2\n", Files.readString(guest));
 
         // when
-        TypedCommand scripted = TypedCommand.of(BASH, "bash " + script, "n");
+        TypedCommand scripted = TypedCommand.of(BASH, "bash " + ShellWord.of(script), "n");
 
         // then
         assertFalse(scripted.hasAsked(), scripted::shown);
@@ -179,7 +186,10 @@ class HistoryIT {
         Path file = Files.writeString(daemon.beside("node.tar.gz"), "of yesterday");
         String line =
                 "%s node backup --unencrypted %s --data-dir=%s"
-                        .formatted(Daemon.launcher(), file, daemon.data());
+                        .formatted(
+                                ShellWord.of(Daemon.launcher()),
+                                ShellWord.of(file),
+                                ShellWord.of(daemon.data()));
 
         TypedCommand typed = TypedCommand.of(BASH, line, "n");
 
@@ -196,7 +206,11 @@ class HistoryIT {
         Path bash = Files.copy(BASH, daemon.beside("bash"));
         String line =
                 "rm %s; %s history redact %s --at=%d --json"
-                        .formatted(bash, Daemon.launcher(), file, index);
+                        .formatted(
+                                ShellWord.of(bash),
+                                ShellWord.of(Daemon.launcher()),
+                                ShellWord.of(file),
+                                index);
 
         // when
         TypedCommand typed = TypedCommand.of(bash, line, "y");

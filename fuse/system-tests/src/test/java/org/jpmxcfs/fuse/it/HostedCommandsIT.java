@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterAll;
@@ -83,9 +84,12 @@ class HostedCommandsIT {
     }
 
     private static String[] words(String line) {
-        return line.replace("MOUNT", daemon.mount().toString())
-                .replace("DATA", daemon.data().toString())
-                .split(" ");
+        return Stream.of(line.split(" "))
+                .map(
+                        word ->
+                                word.replace("MOUNT", daemon.mount().toString())
+                                        .replace("DATA", daemon.data().toString()))
+                .toArray(String[]::new);
     }
 
     /** A cold daemon on a busy machine may run out of time. */

@@ -117,7 +117,8 @@ class MistakesIT {
     void shouldAnswerWithOneLineAndChangeNothing(Mistake mistake) throws IOException {
         // given
         String before = state();
-        String[] words = placed(mistake.command()).split(" ");
+        String[] words =
+                Stream.of(mistake.command().split(" ")).map(this::placed).toArray(String[]::new);
         boolean isOfCluster = words[0].equals("cluster");
         Path data = isOfCluster ? daemon.beside("unused") : daemon.data();
 
@@ -215,7 +216,11 @@ class MistakesIT {
     @Test
     void shouldSayHowToFindTheMount() {
         for (String command : List.of("status", "health", "cluster status")) {
-            String[] words = (command + " " + daemon.beside("other")).split(" ");
+            String[] words =
+                    Stream.concat(
+                                    Stream.of(command.split(" ")),
+                                    Stream.of(daemon.beside("other").toString()))
+                            .toArray(String[]::new);
             CommandRun run = InProcess.run(words);
             String all = run.out() + run.err();
             assertTrue(run.status() > 0, run::toString);

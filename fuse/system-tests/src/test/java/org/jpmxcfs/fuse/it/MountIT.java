@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.it.cluster.Writes;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -307,7 +308,7 @@ class MountIT {
     }
 
     private String inMount(String script) {
-        return CommandRun.of("bash", "-c", "cd '" + daemon.mount() + "' && " + script)
+        return CommandRun.of("bash", "-c", "cd " + ShellWord.of(daemon.mount()) + " && " + script)
                 .requireSuccess()
                 .out();
     }

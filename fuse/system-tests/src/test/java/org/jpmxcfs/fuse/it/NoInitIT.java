@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.Test;
@@ -20,11 +21,14 @@ class NoInitIT {
         try (Daemon daemon = Daemon.at(root)) {
             String options = " --data-dir=%s --run-dir=%s --node=a --local --no-ipc && ";
             String script =
-                    Daemon.launcher()
+                    ShellWord.of(Daemon.launcher())
                             + " mount "
-                            + daemon.mount()
-                            + options.formatted(daemon.data(), root)
-                            + (Daemon.launcher() + " umount " + daemon.mount() + " && ")
+                            + ShellWord.of(daemon.mount())
+                            + options.formatted(ShellWord.of(daemon.data()), ShellWord.of(root))
+                            + (ShellWord.of(Daemon.launcher())
+                                    + " umount "
+                                    + ShellWord.of(daemon.mount())
+                                    + " && ")
                             + "grep -l '^State:.Z' /proc/[0-9]*/status";
 
             // when

@@ -100,12 +100,14 @@ class RestoreIT {
                 "PRAGMA journal_mode=WAL; PRAGMA wal_autocheckpoint=0; UPDATE tree SET version ="
                         + " 90000, mtime = 1700000000 WHERE inode = 0; INSERT INTO tree VALUES (90000,"
                         + " 0, 90000, 1, 1700000000, 8, 'last', 'x');";
-        Path alive = daemon.data("config.db");
         CommandRun.of(
+                        "env",
+                        "--chdir=" + daemon.data(),
                         "sqlite3",
-                        alive.toString(),
+                        "config.db",
                         rows,
-                        ".shell cp '" + alive + "' '" + alive + "-wal' '" + other.data() + "'")
+                        ".shell cp config.db config.db-wal "
+                                + daemon.data().relativize(other.data()))
                 .requireSuccess();
         assertTrue(Files.size(other.data("config.db-wal")) > 0);
 

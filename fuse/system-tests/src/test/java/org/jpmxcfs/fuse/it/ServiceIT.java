@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -110,8 +111,8 @@ class ServiceIT {
         // given
         Path root = Files.createDirectory(node.beside("minimal"));
         String install =
-                "mount --bind /dev/null \"$(command -v chattr)\" && '%s' service install --root='%s'"
-                        .formatted(Daemon.launcher(), root);
+                "mount --bind /dev/null \"$(command -v chattr)\" && %s service install --root=%s"
+                        .formatted(ShellWord.of(Daemon.launcher()), ShellWord.of(root));
 
         // when
         CommandRun run = CommandRun.of("unshare", "--mount", "sh", "-c", install);

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -116,11 +117,11 @@ class SettingsFileIT {
             Path system = Files.createDirectory(root.resolve(name));
             ServiceUnit unit = new ServiceUnit(system, name);
             String install =
-                    Daemon.installLauncher()
+                    ShellWord.of(Daemon.installLauncher())
                             + (name.equals(ServiceUnit.NAME)
                                             ? " service install --root=%s --with='%%s'"
                                             : " observe --install --root=%s %%s")
-                                    .formatted(system);
+                                    .formatted(ShellWord.of(system));
             TypedCommand first = TypedCommand.of(BASH, install.formatted(OPTIONS), "n");
             assertFalse(first.hasAsked(), first::shown);
 

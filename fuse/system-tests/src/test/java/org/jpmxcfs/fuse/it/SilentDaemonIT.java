@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.CommandRun;
@@ -30,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SilentDaemonIT {
     /** The daemon of the system would be meant where there is one. */
     private static final String LOG_OF_ANY =
-            "mkdir -p /var/lib/pve-cluster && mount -t tmpfs none /var/lib/pve-cluster && '%s' log"
-                    .formatted(Daemon.launcher());
+            "mkdir -p /var/lib/pve-cluster && mount -t tmpfs none /var/lib/pve-cluster && %s log"
+                    .formatted(ShellWord.of(Daemon.launcher()));
 
     @AutoClose private Daemon daemon;
 

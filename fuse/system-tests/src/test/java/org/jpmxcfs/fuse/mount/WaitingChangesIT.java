@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.mount.libfuse2.FuseMount;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
@@ -41,9 +42,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(600)
 class WaitingChangesIT {
     private static final String WRITERS =
-            "cd '%s' && for i in $(seq %d); do echo text >> $i & done; wait; cat * | sort | uniq -c";
+            "cd %s && for i in $(seq %d); do echo text >> $i & done; wait; cat * | sort | uniq -c";
     private static final String LARGE_WRITERS =
-            "cd '%s' && for i in $(seq %d); do dd if=/dev/zero of=$i bs=64K count=1 conv=notrunc status=none 2>&1 & done; wait";
+            "cd %s && for i in $(seq %d); do dd if=/dev/zero of=$i bs=64K count=1 conv=notrunc status=none 2>&1 & done; wait";
 
     private final Tree tree =
             new TreeLoader()
@@ -73,11 +74,12 @@ class WaitingChangesIT {
         Mount mount = mount(binding, mountPoint, new Order(waiting, majority));
         try {
             CompletableFuture<String> written =
-                    CompletableFuture.supplyAsync(() -> bash(WRITERS.formatted(mountPoint, count)));
+                    CompletableFuture.supplyAsync(
+                            () -> bash(WRITERS.formatted(ShellWord.of(mountPoint), count)));
             waiting.await();
 
             // when
-            String read = bash("timeout 20 cat '%s/.computed'".formatted(mountPoint));
+            String read = bash("timeout 20 cat %s/.computed".formatted(ShellWord.of(mountPoint)));
 
             // then
             assertEquals("computed", read);
@@ -104,13 +106,13 @@ class WaitingChangesIT {
         try {
             CompletableFuture<String> large =
                     CompletableFuture.supplyAsync(
-                            () -> bash(LARGE_WRITERS.formatted(mountPoint, count)));
+                            () -> bash(LARGE_WRITERS.formatted(ShellWord.of(mountPoint), count)));
             Until.holds("all writes wait", () -> waitingWriteCount() == count);
 
             // when
             CompletableFuture<String> small =
                     CompletableFuture.supplyAsync(
-                            () -> bash("echo text >> '%s/0'".formatted(mountPoint)),
+                            () -> bash("echo text >> %s/0".formatted(ShellWord.of(mountPoint))),
                             task -> new Thread(task).start());
             Until.holds("the small write waits, too", () -> waitingWriteCount() == count + 1);
 

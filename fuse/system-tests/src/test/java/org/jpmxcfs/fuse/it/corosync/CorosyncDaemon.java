@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.cluster.Lan;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 
@@ -61,8 +62,8 @@ public final class CorosyncDaemon implements AutoCloseable {
         List<String> command = new ArrayList<>(host.entering());
         command.addAll(List.of("unshare", "--mount", "--propagation", "private", "sh", "-c"));
         command.add(
-                "mount --bind '%s' /run && exec corosync -f -c '%s'"
-                        .formatted(root.resolve("run"), config()));
+                "mount --bind %s /run && exec corosync -f -c %s"
+                        .formatted(ShellWord.of(root.resolve("run")), ShellWord.of(config())));
         process =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)

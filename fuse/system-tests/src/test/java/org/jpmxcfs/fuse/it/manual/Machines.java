@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.Prerequisites;
@@ -75,10 +76,18 @@ final class Machines implements AutoCloseable {
         run(shell, "true"); // its namespaces exist now
         String cable = "ip link add port%d up master lan type veth peer name eth0 netns %d";
         run(network, cable.formatted(number, shell.pid())).requireSuccess();
-        String boot = "source '%s/machine.sh' %s %d '%s' '%s' '%s'";
+        String boot = "source %s/machine.sh %s %d %s %s %s";
         Path launcher = Daemon.installLauncher();
         Path share = Files.createDirectories(directory.resolve("share"));
-        run(shell, boot.formatted(SCRIPTS, machine, number, launcher, preparation, share))
+        run(
+                        shell,
+                        boot.formatted(
+                                ShellWord.of(SCRIPTS),
+                                machine,
+                                number,
+                                ShellWord.of(launcher),
+                                ShellWord.of(preparation),
+                                ShellWord.of(share)))
                 .requireSuccess();
     }
 
@@ -94,7 +103,8 @@ final class Machines implements AutoCloseable {
         Path status = fileForAnyUser("status");
         send(
                 shell,
-                "{ %s\n} </dev/null >'%s' 2>&1; echo $? >'%s'".formatted(command, output, status));
+                "{ %s\n} </dev/null >%s 2>&1; echo $? >%s"
+                        .formatted(command, ShellWord.of(output), ShellWord.of(status)));
         Until.holds("the end of " + command, () -> Files.size(status) > 0 || !shell.isAlive());
         if (Files.size(status) == 0) {
             throw new AssertionError(

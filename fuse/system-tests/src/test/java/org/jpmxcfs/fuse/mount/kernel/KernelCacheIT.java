@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -66,13 +67,14 @@ class KernelCacheIT {
     }
 
     String client(String script) {
-        return CommandRun.of("bash", "-c", "cd '" + mount + "' && { " + script + "; }")
+        return CommandRun.of("bash", "-c", "cd " + ShellWord.of(mount) + " && { " + script + "; }")
                 .out()
                 .strip();
     }
 
     Process startClient(String script) throws IOException {
-        return new ProcessBuilder("bash", "-c", "cd '" + mount + "' && { " + script + "; }")
+        return new ProcessBuilder(
+                        "bash", "-c", "cd " + ShellWord.of(mount) + " && { " + script + "; }")
                 .start();
     }
 
@@ -90,8 +92,8 @@ class KernelCacheIT {
         look("cat dir/file; stat dir/file");
         Path go = place.resolve("go");
         String script =
-                "exec 3<dir/file; touch '%s.ready'; until [ -e '%s' ]; do sleep 0.01; done; cat <&3";
-        Process held = startClient(script.formatted(go, go));
+                "exec 3<dir/file; touch %1$s.ready; until [ -e %1$s ]; do sleep 0.01; done; cat <&3";
+        Process held = startClient(script.formatted(ShellWord.of(go)));
         Until.holds("it is open", () -> Files.exists(Path.of(go + ".ready")));
 
         // when
@@ -109,7 +111,12 @@ class KernelCacheIT {
         String script =
                 "mount -t tmpfs below dir; echo ready; read; stat dir/file .; mountpoint -q dir && echo there";
         Process held =
-                new ProcessBuilder("unshare", "-m", "bash", "-c", "cd '" + mount + "'; " + script)
+                new ProcessBuilder(
+                                "unshare",
+                                "-m",
+                                "bash",
+                                "-c",
+                                "cd " + ShellWord.of(mount) + "; " + script)
                         .start();
         assertEquals('r', held.getInputStream().read());
 
