@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.SyncRule.SyncDelay;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,9 +127,10 @@ class HotFilesTest {
             // when
             synchronized (rule) { // which the thread needs at the end
                 applying.start();
-                while (applying.getState() != Thread.State.BLOCKED) {
-                    Thread.onSpinWait();
-                }
+                assertTrue(
+                        Polling.await(
+                                Duration.ofMinutes(10),
+                                () -> applying.getState() == Thread.State.BLOCKED));
                 answer = rule.delay(last, last + 1);
             }
             applying.join();

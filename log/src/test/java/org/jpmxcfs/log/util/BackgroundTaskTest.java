@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,9 +58,7 @@ class BackgroundTaskTest {
         task.start();
 
         // when
-        while (twice.getCount() > 1) {
-            Thread.onSpinWait();
-        }
+        assertTrue(Polling.await(Duration.ofMinutes(10), () -> twice.getCount() <= 1));
         task.wake();
 
         // then

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +20,9 @@ class QueryWatchdogTest {
         try (QueryWatchdog watchdog = QueryWatchdog.start(LIMIT, reason -> {})) {
             watchdog.deliver(
                     () -> {
-                        while (watchdog.violation().isEmpty()) {
-                            Thread.onSpinWait();
+                        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
+                        while (watchdog.violation().isEmpty()) { // no pause, as only work counts
+                            assertTrue(System.nanoTime() - deadline < 0, "the work is not counted");
                         }
                         return true;
                     });
@@ -32,7 +34,8 @@ class QueryWatchdogTest {
     /** The delivery waits until a second watchdog, which counts all time, has given up. */
     @Test
     void shouldNotCountTheWaitOfADelivery() throws IOException {
-        CompletableFuture<String> givenUp = new CompletableFuture<>();
+        CompletableFuture<String> givenUp =
+                new CompletableFuture<String>().orTimeout(10, TimeUnit.MINUTES);
         try (QueryWatchdog counting = QueryWatchdog.start(LIMIT, givenUp::complete);
                 QueryWatchdog waiting = QueryWatchdog.start(LIMIT, reason -> {})) {
             waiting.deliver(() -> givenUp.join().isEmpty());

@@ -8,9 +8,13 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.Test;
 
 class RunningProcessTest {
+    private static final Duration WAIT = Duration.ofMinutes(10);
+
     /**
      * The shell goes on as {@code sleep}, which never asks how its child has ended. The child waits
      * for a line, as the shell would ask if it ended before.
@@ -23,15 +27,11 @@ class RunningProcessTest {
         try (BufferedReader out = parent.inputReader()) {
             long child = Long.parseLong(out.readLine());
             Path name = Path.of("/proc/%d/comm".formatted(parent.pid()));
-            while (!Files.readString(name).equals("sleep\n")) {
-                Thread.onSpinWait();
-            }
+            assertTrue(Polling.await(WAIT, () -> Files.readString(name).equals("sleep\n")));
             assertTrue(RunningProcess.isThere(child));
 
             parent.outputWriter().append('\n').flush();
-            while (RunningProcess.isThere(child)) {
-                Thread.onSpinWait();
-            }
+            assertTrue(Polling.await(WAIT, () -> !RunningProcess.isThere(child)));
 
             assertTrue(ProcessHandle.of(child).isPresent(), "still in the table");
             assertTrue(RunningProcess.isThere(parent.pid()));

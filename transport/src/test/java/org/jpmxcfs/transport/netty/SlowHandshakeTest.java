@@ -104,7 +104,7 @@ class SlowHandshakeTest {
                     begun.complete(null);
                     release.join();
                 });
-        begun.join();
+        begun.orTimeout(10, TimeUnit.MINUTES).join();
     }
 
     private static void awaitQueued(TestNode node) {
@@ -117,7 +117,9 @@ class SlowHandshakeTest {
         closed.handshake.execute(() -> isComputed.set(true));
 
         release.complete(null);
-        CompletableFuture.runAsync(() -> {}, node.links.tls.handshakes).join();
+        CompletableFuture.runAsync(() -> {}, node.links.tls.handshakes)
+                .orTimeout(10, TimeUnit.MINUTES)
+                .join();
 
         assertFalse(isComputed.get());
     }

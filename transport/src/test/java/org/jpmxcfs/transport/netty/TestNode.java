@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
@@ -103,11 +104,13 @@ final class TestNode implements LinkListener, AutoCloseable {
     }
 
     void onLoop(Runnable task) {
-        CompletableFuture.runAsync(task, loop.executor()).join();
+        CompletableFuture.runAsync(task, loop.executor()).orTimeout(10, TimeUnit.MINUTES).join();
     }
 
     <T> T fromLoop(Supplier<T> question) {
-        return CompletableFuture.supplyAsync(question, loop.executor()).join();
+        return CompletableFuture.supplyAsync(question, loop.executor())
+                .orTimeout(10, TimeUnit.MINUTES)
+                .join();
     }
 
     boolean isUp(int member) {

@@ -40,6 +40,7 @@ import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.audit.ChainHead;
@@ -291,10 +292,10 @@ class AuditTrailTest {
                 try {
                     // when
                     removal = CompletableFuture.runAsync(() -> redactUnchecked(trail));
-                    while (!lock.hasQueuedThreads()) {
-                        assertFalse(removal.isDone());
-                        Thread.onSpinWait();
-                    }
+                    Until.holds(
+                            "it waits for the lock",
+                            () -> lock.hasQueuedThreads() || removal.isDone());
+                    assertFalse(removal.isDone());
                     Files.move(dataDir.resolve("newer"), base, StandardCopyOption.REPLACE_EXISTING);
                 } finally {
                     lock.unlock();

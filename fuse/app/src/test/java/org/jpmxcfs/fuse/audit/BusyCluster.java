@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.audit;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -23,12 +25,14 @@ import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -440,10 +444,13 @@ final class BusyCluster implements AutoCloseable {
 
     void carryOutRedactions() throws IOException {
         AuditTrail trail = trail();
-        node.journal.sync(node.lastIndex());
-        while (!trail.redact()) {
-            node.journal.sync(node.lastIndex());
-        }
+        assertTrue(
+                Polling.await(
+                        CommandRun.LIMIT,
+                        () -> {
+                            node.journal.sync(node.lastIndex());
+                            return trail.redact();
+                        }));
     }
 
     AuditTrail trail() {

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.log.util.UserException;
@@ -76,6 +77,7 @@ class SequencedFilesTest {
         List<CompletableFuture<Void>> writers =
                 contents.stream()
                         .map(content -> CompletableFuture.runAsync(() -> replace(files, content)))
+                        .map(writer -> writer.orTimeout(10, TimeUnit.MINUTES))
                         .toList();
         while (!writers.stream().allMatch(CompletableFuture::isDone)) {
             // then

@@ -135,10 +135,9 @@ class RetentionTest {
             try {
                 // when
                 drop = CompletableFuture.supplyAsync(() -> dropUnchecked(retention(node)));
-                while (!lock.hasQueuedThreads()) {
-                    assertFalse(drop.isDone());
-                    Thread.onSpinWait();
-                }
+                Until.holds(
+                        "it waits for the lock", () -> lock.hasQueuedThreads() || drop.isDone());
+                assertFalse(drop.isDone());
                 // then
                 assertEquals(0, base().appliedIndex());
             } finally {

@@ -76,7 +76,9 @@ class LinkTest {
 
         Throwable refusal = assertThrows(ExecutionException.class, large::get).getCause();
         assertTrue(refusal instanceof RefusedException, refusal::toString);
-        assertEquals(new Request.Done(), daemon.askLater(new LinkRequests.Stop()).join());
+        assertEquals(
+                new Request.Done(),
+                daemon.askLater(new LinkRequests.Stop()).orTimeout(10, TimeUnit.MINUTES).join());
     }
 
     @Test

@@ -68,10 +68,13 @@ class CheckResultsTest {
         Until.holds("its end", () -> isChecked(1) && supervisor.retired().isPresent());
 
         int before = lookCount.get();
-        while (lookCount.get() < before + 5) {
-            assertEquals(Optional.of(new Checked(7, "{}", 1)), checks.awaitCheck(1));
-            assertTrue(checks.lastFindings(1).isPresent());
-        }
+        Until.holds(
+                "further looks",
+                () -> {
+                    assertEquals(Optional.of(new Checked(7, "{}", 1)), checks.awaitCheck(1));
+                    assertTrue(checks.lastFindings(1).isPresent());
+                    return lookCount.get() >= before + 5;
+                });
         assertEquals(1, startCount.get());
         assertEquals(2, supervisor.retired().orElseThrow().defectCount());
 

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -111,7 +112,9 @@ class IpcRestartIT {
     private static long askUntilItEnds(QbClient client) {
         try (client) {
             QbClient.Reply reply = client.ask(1);
+            long deadline = System.nanoTime() + CommandRun.LIMIT.toNanos();
             while (reply.error() == 0 && reply.result() > 0) {
+                assertTrue(System.nanoTime() - deadline < 0, "requests are still answered");
                 reply = client.ask(1);
             }
             return reply.result();

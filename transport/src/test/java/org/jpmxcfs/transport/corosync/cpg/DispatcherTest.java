@@ -79,7 +79,7 @@ class DispatcherTest {
     }
 
     @Test
-    void shouldCallBackByTheThreadThatWaits() {
+    void shouldCallBackByTheThreadThatWaits() throws Exception {
         // given
         CompletableFuture<Thread> by = new CompletableFuture<>();
 
@@ -93,18 +93,18 @@ class DispatcherTest {
                         .join();
 
         // then: or by the connection's own, where that was awake
-        Thread seen = by.join();
+        Thread seen = by.get();
         assertTrue(seen == caller || seen.getName().equals("events"), seen.getName());
     }
 
     @Test
-    void shouldCallBackByItsOwnThreadWhereTheStackOfTheCallerIsSmall() {
+    void shouldCallBackByItsOwnThreadWhereTheStackOfTheCallerIsSmall() throws Exception {
         CompletableFuture<Thread> by = new CompletableFuture<>();
 
         bring(() -> by.complete(Thread.currentThread()));
         dispatcher.dispatchUntil(() -> false, FOR_EVER); // returns at once
 
-        assertEquals("events", by.join().getName());
+        assertEquals("events", by.get().getName());
     }
 
     @Test
@@ -153,7 +153,7 @@ class DispatcherTest {
     }
 
     @Test
-    void shouldWakeACallerWhileFurtherEventsAreHandled() {
+    void shouldWakeACallerWhileFurtherEventsAreHandled() throws Exception {
         // given: the connection's thread is busy, and the caller has found nothing to handle
         CompletableFuture<Void> isBusy = new CompletableFuture<>();
         CompletableFuture<Void> hasAsked = new CompletableFuture<>();
@@ -168,7 +168,7 @@ class DispatcherTest {
                     isUnannounced = true;
                     events.add(hasLeft::join);
                 });
-        isBusy.join();
+        isBusy.get();
 
         CompletableFuture<Boolean> caller =
                 deep(
@@ -185,7 +185,7 @@ class DispatcherTest {
 
     @RepeatedTest(200) // the one or the other is told of the end
     @Tag("slow")
-    void shouldEndWhileACallerWaits() {
+    void shouldEndWhileACallerWaits() throws Exception {
         // given
         CompletableFuture<Void> isInside = new CompletableFuture<>();
         CompletableFuture<Integer> caller =
@@ -195,7 +195,7 @@ class DispatcherTest {
                                     () -> !isInside.complete(null) && false, FOR_EVER);
                             return 1;
                         });
-        isInside.join();
+        isInside.get();
 
         // when
         dispatcher.stop();
@@ -205,7 +205,7 @@ class DispatcherTest {
     }
 
     @Test
-    void shouldGiveTheConnectionUpWhenACallbackFailsInACaller() {
+    void shouldGiveTheConnectionUpWhenACallbackFailsInACaller() throws Exception {
         // given
         IllegalStateException failure = new IllegalStateException("for this test");
 
@@ -221,8 +221,8 @@ class DispatcherTest {
                 .join();
 
         // then
-        assertEquals(failure.toString(), lost.join());
-        assertSame(null, finished.join());
+        assertEquals(failure.toString(), lost.get());
+        assertSame(null, finished.get());
     }
 
     private int askAndWait(int rounds) {

@@ -131,7 +131,7 @@ class QbServerTest {
             assertError(44, client.ask(9));
             sequencer.setQuorate(false);
             QbClient.Reply full = client.ask(Messages.log(6, "u", "t", "m"));
-            while (full.error() == 0) {
+            for (int i = 0; i < 100_000 && full.error() == 0; i++) {
                 full = client.ask(Messages.log(6, "u", "t", "m"));
             }
             assertError(11, full);
@@ -309,9 +309,7 @@ class QbServerTest {
             process.destroyForcibly().waitFor();
         }
         // then
-        while (!rings().isEmpty()) {
-            Thread.onSpinWait();
-        }
+        assertTrue(Polling.await(Duration.ofMinutes(10), () -> rings().isEmpty()));
         try (QbClient client = QbClient.connect(name)) {
             assertData("version", 1, client.ask(1));
         }
@@ -496,9 +494,7 @@ class QbServerTest {
         }
         connected.await();
         // when
-        while (service.answeredCount() < 1000) {
-            Thread.onSpinWait();
-        }
+        assertTrue(Polling.await(Duration.ofMinutes(10), () -> service.answeredCount() >= 1000));
         server.close();
         server = QbServer.start(config(100), service).orElseThrow();
         // then
@@ -597,12 +593,15 @@ class QbServerTest {
     }
 
     private QbClient.Reply connectWhenThereIsRoom() {
-        while (true) {
-            try (QbClient client = QbClient.connect(name)) {
-                return client.ask(1);
-            } catch (IOException stillFull) {
-                Thread.onSpinWait();
-            }
+        return Polling.until(Duration.ofMinutes(10), this::askUnlessFull, Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private Optional<QbClient.Reply> askUnlessFull() {
+        try (QbClient client = QbClient.connect(name)) {
+            return Optional.of(client.ask(1));
+        } catch (IOException stillFull) {
+            return Optional.empty();
         }
     }
 

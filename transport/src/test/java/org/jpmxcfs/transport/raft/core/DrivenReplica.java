@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.raft.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -209,7 +210,9 @@ final class DrivenReplica
 
     /** All others elect it. Nobody has answered the entry that opens its term. */
     DrivenReplica elected() {
+        long end = now + TimeUnit.HOURS.toNanos(1);
         while (role() == Role.FOLLOWER) {
+            assertTrue(now < end, "it does not ask for votes");
             pass(TICK_NANOS);
         }
         long next = term() + 1;

@@ -21,7 +21,8 @@ class RestTest {
     void shouldSleepForGoodWhenItLeadsNobody() {
         // given a member that is alone, driven by nothing but what comes due
         Replica replica = replica(1);
-        while (replica.termState().role() != Role.LEADER) {
+        for (int turns = 0; replica.termState().role() != Role.LEADER; turns++) {
+            assertTrue(turns < 1_000, "it does not lead");
             sleep(replica);
         }
 
@@ -99,7 +100,7 @@ class RestTest {
 
         // when it sleeps as long as it may, and nothing happens
         int turns = 0;
-        while (replica.termState().role() == Role.FOLLOWER) {
+        while (replica.termState().role() == Role.FOLLOWER && turns < 1_000) {
             sleep(replica);
             turns++;
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -91,6 +92,7 @@ class SuspensionTest {
         step(new Input.Tick());
         now += 2 * RaftSettings.ELECTION_NANOS_MAX;
         while (replica.termState().role() != Role.PRE_CANDIDATE) {
+            assertTrue(now < TimeUnit.HOURS.toNanos(1), "it does not ask for votes");
             now += RaftSettings.HEARTBEAT_NANOS / 4;
             step(new Input.Tick());
         }

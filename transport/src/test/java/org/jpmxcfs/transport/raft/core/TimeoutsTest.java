@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +212,7 @@ class TimeoutsTest {
     private long timeToPreVote() {
         long start = node.now;
         while (node.role() != Role.PRE_CANDIDATE) {
+            assertTrue(node.now - start < TimeUnit.HOURS.toNanos(1), "it does not ask for votes");
             node.pass(SECOND / 100);
         }
         return node.now - start;

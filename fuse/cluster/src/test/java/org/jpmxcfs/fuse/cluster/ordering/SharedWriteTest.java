@@ -171,7 +171,7 @@ class SharedWriteTest {
             TreeState state = new TreeState(next.materializer);
             Sequencer restarted =
                     new SingleNode("node", next.journal, state, Durability.BATCH).sequencer();
-            Set<Long> carriedOut = restarted.carriedOut(Set.copyOf(numbers.values())).join();
+            Set<Long> carriedOut = restarted.carriedOut(Set.copyOf(numbers.values())).get();
 
             // then
             assertEquals(2, numbers.size());

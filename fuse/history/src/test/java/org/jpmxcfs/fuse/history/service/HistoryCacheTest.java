@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
@@ -191,6 +192,7 @@ class HistoryCacheTest {
                                                         assertThrows(
                                                                 HistoryUnavailableException.class,
                                                                 this::opened))
+                                        .orTimeout(10, TimeUnit.MINUTES)
                                         .join());
 
         assertEquals(

@@ -44,7 +44,7 @@ final class FakeKernel implements AutoCloseable {
     private static final int ATTRIBUTES_MTIME_AT = 64;
     private static final int AF_UNIX = 1;
     private static final int SOCK_SEQPACKET = 5; // each message stays whole, as with /dev/fuse
-    private static final int MSG_DONTWAIT = 0x40;
+    static final int MSG_DONTWAIT = 0x40;
     private static final int MESSAGE_BYTES_MAX = 1 << 13;
     private static final int TEXT_BYTES_MAX = 100;
     private static final int UID_OFFSET = 24;

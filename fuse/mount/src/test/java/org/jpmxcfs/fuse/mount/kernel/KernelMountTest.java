@@ -278,7 +278,7 @@ class KernelMountTest {
     }
 
     @Test
-    void shouldNotServeAnotherFileToAClientThatOpensDuringATransfer() throws IOException {
+    void shouldNotServeAnotherFileToAClientThatOpensDuringATransfer() throws Exception {
         try (FakeKernel kernel = kernel(ChangeScope.SHARED)) {
             // given
             long old = kernel.lookUp("old");
@@ -286,12 +286,12 @@ class KernelMountTest {
             CompletableFuture<Void> reported = kernel.stallAfterDisplacement(200);
             CompletableFuture<Void> transfer =
                     CompletableFuture.runAsync(() -> transfer(kernel, rows));
-            reported.join();
+            reported.get();
 
             // when
             long node = kernel.lookUp("old");
             long reader = kernel.open(node);
-            transfer.join();
+            transfer.get();
 
             // then
             assertEquals("next", kernel.read(node, reader));

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.mount.kernel.protocol.FuseRequest;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Negotiation;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Opcode;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
+import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,9 +54,16 @@ class RepeatedRequestTest {
         // then
         byte[] answer = new byte[FuseRequest.HEADER_BYTES];
         ByteBuffer fields = ByteBuffer.wrap(answer).order(ByteOrder.nativeOrder());
-        do {
-            FakeKernel.SOCKETS.recv(ends[0], answer, answer.length, 0);
-        } while (fields.getLong(8) == 0); // notices
+        Until.holds(
+                "an answer after the notices",
+                () ->
+                        FakeKernel.SOCKETS.recv(
+                                                ends[0],
+                                                answer,
+                                                answer.length,
+                                                FakeKernel.MSG_DONTWAIT)
+                                        > 0
+                                && fields.getLong(8) != 0);
         assertEquals(REQUEST | REPEATED, fields.getLong(8));
         assertEquals(0, fields.getInt(4));
         next.served().pass();

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -20,6 +22,8 @@ import org.jpmxcfs.fuse.mount.ops.FileStatus;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFile;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -273,9 +277,7 @@ final class ServedTree implements AutoCloseable {
 
     /** Waits until a client is kept waiting. */
     void awaitHeld() {
-        while (!order.isHolding) {
-            LockSupport.parkNanos(1000);
-        }
+        Until.holds("a client is kept waiting", () -> order.isHolding);
     }
 
     /** A change as another node makes it; readers see it when this returns. */
@@ -301,7 +303,9 @@ final class ServedTree implements AutoCloseable {
 
     /** Waits until the kernel knows of all changes. */
     void awaitTold() {
-        while (!isTold()) {
+        long deadline = System.nanoTime() + CommandRun.LIMIT.toNanos();
+        while (!isTold()) { // a longer pause would hide a notice that is sent too late
+            assertTrue(System.nanoTime() - deadline < 0, "a notice is still not sent");
             LockSupport.parkNanos(1000);
         }
     }

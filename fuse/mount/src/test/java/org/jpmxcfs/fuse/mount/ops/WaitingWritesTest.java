@@ -1,7 +1,9 @@
 package org.jpmxcfs.fuse.mount.ops;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,8 +46,8 @@ class WaitingWritesTest {
                 CompletableFuture.supplyAsync(
                         () -> writes.run(bytes, arrivals::release, () -> write(bytes)),
                         task -> new Thread(task).start());
-        arrivals.acquireUninterruptibly();
-        return result;
+        assertTrue(assertDoesNotThrow(() -> arrivals.tryAcquire(10, TimeUnit.MINUTES)));
+        return result.orTimeout(10, TimeUnit.MINUTES);
     }
 
     private int write(int bytes) {

@@ -337,7 +337,7 @@ class CorosyncClusterIT {
         assertThrows(
                 IOException.class,
                 () -> {
-                    while (true) {
+                    while (System.nanoTime() - start < REFUSED_WITHIN.toNanos()) {
                         Files.writeString(cut.path("lost"), "x");
                     }
                 });
