@@ -60,8 +60,10 @@ class GroupSyncTest {
             // given
             AtomicLong asked = new AtomicLong();
             journal.setSyncRule(
-                    (syncedIndex, lastIndex) ->
-                            asked.getAndSet(lastIndex) == 0 ? SyncDelay.KERNEL : SyncDelay.NONE);
+                    (syncedIndex, lastIndex) -> {
+                        asked.set(lastIndex);
+                        return lastIndex == 1 ? SyncDelay.KERNEL : SyncDelay.NONE;
+                    });
 
             // when
             Samples.append(journal, 1);
@@ -69,7 +71,7 @@ class GroupSyncTest {
             Samples.append(journal, 1);
 
             // then
-            Samples.await(() -> journal.syncedIndex() == 2);
+            Samples.await(() -> journal.syncedIndex() == 2 && journal.syncStatus().syncCount() > 0);
             assertEquals(1, journal.syncStatus().syncCount());
         }
     }
