@@ -57,7 +57,8 @@ class FlushTest {
             }
 
             // when
-            await(() -> bench.store.isCheckpointed() && bench.materializer.flushedIndex() == 60);
+            await(() -> bench.materializer.flushedIndex() == 60);
+            await(bench.store::isCheckpointed);
 
             // then
             assertEquals(bench.digest(), digestOfTheOneFile(bench));
