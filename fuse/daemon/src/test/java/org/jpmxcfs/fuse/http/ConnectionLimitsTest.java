@@ -60,7 +60,7 @@ class ConnectionLimitsTest {
 
     @Test
     void shouldAnswerAClientWhileAnotherOneWantsAllConnections() throws IOException {
-        start(Duration.ofSeconds(1), Runnable::run);
+        start(Duration.ofMinutes(10), Runnable::run);
         for (int i = 0; i < 2 * CONNECTIONS_MAX; i++) {
             connect("127.0.0.1");
         }
