@@ -232,18 +232,21 @@ class HistorySupervisorTest {
                 new HistorySupervisor(
                         changed -> {
                             startNanos.add(System.nanoTime());
+                            // Work lasts until a start, which may come more than a moment later.
+                            hasWork.set(false);
+                            isUrgent.set(false);
                             HistoryChild child =
                                     HistoryChild.start(builder, begin, new Handlers(), changed);
                             processIds.add(child.pid());
                             return child;
                         },
                         isRunning -> {
-                            boolean wasUrgent = isUrgent.getAndSet(false);
+                            boolean wasUrgent = isUrgent.get();
                             looks.incrementAndGet();
                             if (times.equals(RARE_LOOKS)) {
                                 return wasUrgent;
                             }
-                            return !times.equals(BRIEF) || hasWork.getAndSet(false);
+                            return !times.equals(BRIEF) || hasWork.get();
                         },
                         new HistorySupervisor.Urgency(isUrgent::get, MOMENT),
                         times);
