@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +35,7 @@ class RequestThreadsTest {
     private static final int KEPT_MAX = 8;
     private static final int MOMENT_MILLIS = 10;
     private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(MOMENT_MILLIS);
+    private static final long FINISH_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
     private static final int BURST_COUNT = 20;
 
     private final BlockingQueue<Integer> requests = new LinkedBlockingQueue<>();
@@ -107,7 +109,7 @@ class RequestThreadsTest {
 
     private boolean finishRequests() {
         try {
-            return threads.finish(TimeUnit.MINUTES.toNanos(1));
+            return threads.finish(FINISH_NANOS_MAX);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -181,9 +183,9 @@ class RequestThreadsTest {
         assertEquals(0, answeredLater.get());
         assertTrue(opened.get() > waiting);
         mayAnswer.countDown();
-        while (answeredLater.get() < waiting || opened.get() > KEPT_MAX) {
-            Thread.onSpinWait(); // until the surplus threads have ended
-        }
+        Until.holds(
+                "all are answered, and the surplus threads have ended",
+                () -> answeredLater.get() >= waiting && opened.get() <= KEPT_MAX);
         requests.addAll(Collections.nCopies(KEPT_MAX, GONE));
         many.awaitEnd();
         requests.clear();
@@ -233,7 +235,7 @@ class RequestThreadsTest {
         // then
         assertEquals(BURST_COUNT, answering.size());
         assertTrue(started.containsAll(answering));
-        assertTrue(bursts.pool.finish());
+        assertTrue(bursts.pool.finish(FINISH_NANOS_MAX));
     }
 
     /** If all took turns, none would be spare for long enough to end. */
@@ -251,7 +253,7 @@ class RequestThreadsTest {
 
         // then
         assertTrue(answering.size() <= 4, answering::toString); // one receives while three wait
-        assertTrue(bursts.pool.finish());
+        assertTrue(bursts.pool.finish(FINISH_NANOS_MAX));
     }
 
     @Test
@@ -282,7 +284,7 @@ class RequestThreadsTest {
         mayRun.countDown();
 
         // then
-        assertTrue(pool.finish());
+        assertTrue(pool.finish(FINISH_NANOS_MAX));
         assertEquals(2, startCount.get());
     }
 
@@ -347,6 +349,6 @@ class RequestThreadsTest {
         requests.add(GONE);
 
         // then
-        assertTrue(threads.finish());
+        assertTrue(threads.finish(FINISH_NANOS_MAX));
     }
 }
