@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,10 +102,17 @@ class GuestNamesTest {
         node.move(VM, moved);
 
         // then
-        JsonNode change = client.json("/history?path=" + moved).at("/changes/0");
-        assertEquals("Web-Server", change.get("guestName").asText());
-        JsonNode move = client.json("/guests/moves").at("/moves/0/change");
-        assertEquals("Web-Server", move.get("guestName").asText());
+        assertEquals("Web-Server", awaitGuestName("/history?path=" + moved, "/changes/0"));
+        assertEquals("Web-Server", awaitGuestName("/guests/moves", "/moves/0/change"));
+    }
+
+    /** Steps are listed without the names of guests if the view answers late. */
+    private String awaitGuestName(String question, String step) throws Exception {
+        return Polling.until(
+                        CommandRun.LIMIT,
+                        () -> client.json(question).at(step + "/guestName"),
+                        JsonNode::isTextual)
+                .asText();
     }
 
     @Test
