@@ -26,6 +26,7 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -125,8 +126,8 @@ class ChangeReporterTest {
         // when
         node.makeDirectory("ha");
         node.write("ha/manager_status", "{}");
-        node.write("storage.cfg", "");
-        node.write("storage.cfg", "dir: b\n");
+        save("storage.cfg", "");
+        save("storage.cfg", "dir: b\n");
         node.write("ha/manager_status", "{ }");
 
         // then
@@ -138,12 +139,12 @@ class ChangeReporterTest {
     @Test
     void shouldTellSettingsAndMaskSecrets() throws IOException {
         // given
-        node.write("storage.cfg", "cifs: nas\n\tpassword hunter2\n\tlogin hunter4\n\tshare a\n");
+        save("storage.cfg", "cifs: nas\n\tpassword hunter2\n\tlogin hunter4\n\tshare a\n");
         start();
 
         // when
-        node.write("user.cfg", "pool:lab::::\n");
-        node.write("storage.cfg", "cifs: nas\n\tpassword hunter3\n\tlogin hunter5\n\tshare b\n");
+        save("user.cfg", "pool:lab::::\n");
+        save("storage.cfg", "cifs: nas\n\tpassword hunter3\n\tlogin hunter5\n\tshare b\n");
 
         // then
         try (LogServer server = LogServer.at(socket)) {
@@ -373,6 +374,16 @@ class ChangeReporterTest {
             history.close();
             reporter = null;
         }
+    }
+
+    /** Writes a file by entries of one time, as a pause between them would end the change. */
+    private void save(String path, String text) throws IOException {
+        Location at = Location.of(path);
+        if (node.materializer.tree().find(at) == null) {
+            apply(0, new Mutation.Create(at));
+        }
+        apply(0, new Mutation.Truncate(at, 0));
+        apply(0, new Mutation.Write(at, 0, Names.toBytes(text)));
     }
 
     /** Applies a change that a node of the cluster has made. */
