@@ -2,13 +2,14 @@ package org.jpmxcfs.transport.raft.node;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.wire.Message;
 
@@ -20,6 +21,7 @@ final class MemoryNetwork {
     private final Set<Integer> cutOff = ConcurrentHashMap.newKeySet();
     private final Set<Integer> unpaced = ConcurrentHashMap.newKeySet();
     private final PacedClock clock = new PacedClock(this::pacingLoops);
+    private final Random random = TestSeed.random();
     final AtomicInteger connectCount = new AtomicInteger();
     private volatile int lossPercent;
     private volatile int delayMillis;
@@ -27,6 +29,11 @@ final class MemoryNetwork {
     /** The time of all nodes. */
     PacedClock clock() {
         return clock;
+    }
+
+    /** The chance of all nodes, so that no two starts draw the same numbers. */
+    Random random() {
+        return random;
     }
 
     private List<ScheduledExecutorService> pacingLoops() {
@@ -102,8 +109,7 @@ final class MemoryNetwork {
 
         @Override
         public void send(int to, Message message) {
-            boolean isLost =
-                    lossPercent > 0 && ThreadLocalRandom.current().nextInt(100) < lossPercent;
+            boolean isLost = lossPercent > 0 && random.nextInt(100) < lossPercent;
             if (!others.contains(to) || stations.get(self) != station || isLost) {
                 return;
             }
@@ -113,7 +119,7 @@ final class MemoryNetwork {
                 station.loop()
                         .schedule(
                                 () -> deliver(self, to, message),
-                                ThreadLocalRandom.current().nextInt(delayMillis),
+                                random.nextInt(delayMillis),
                                 TimeUnit.MILLISECONDS);
             }
         }

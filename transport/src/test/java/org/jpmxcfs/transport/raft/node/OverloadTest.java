@@ -13,12 +13,14 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jpmxcfs.log.InMemoryJournal;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Mutation;
@@ -48,6 +50,7 @@ class OverloadTest {
     private static final int SLOWDOWN = 3;
 
     private final SecureRandom random = new SecureRandom();
+    private final Random ofNodes = TestSeed.random();
     private final Authority authority = Authority.create("test", random, InstantSource.system());
     private final List<LoopThread> loops = new CopyOnWriteArrayList<>(); // the clock reads it
     private final List<NettyLinks> links = new ArrayList<>();
@@ -153,7 +156,7 @@ class OverloadTest {
                         marks,
                         TestNode.rollbackDetector(home, journal),
                         loop.executor(),
-                        new NodeEnvironment(clock::nanos, System::currentTimeMillis, random));
+                        new NodeEnvironment(clock::nanos, System::currentTimeMillis, ofNodes));
         nodes.add(node);
         KeyPair keys = Keys.generate(random);
         links.add(

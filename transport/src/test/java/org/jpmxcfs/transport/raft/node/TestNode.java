@@ -3,7 +3,6 @@ package org.jpmxcfs.transport.raft.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -114,7 +113,7 @@ final class TestNode {
                         new NodeEnvironment(
                                 network.clock()::nanos,
                                 System::currentTimeMillis,
-                                new SecureRandom()));
+                                network.random()));
         sequencer.start(network.attach(id(), sequencer, thread), new ClusterListener() {});
         loop = thread;
         if (!wanted.isEmpty()) {
