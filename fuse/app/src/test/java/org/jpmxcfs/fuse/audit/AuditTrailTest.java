@@ -521,6 +521,10 @@ class AuditTrailTest {
                     entries.receive(name + "-pmxcfs", "version", new byte[] {1});
                 }
                 trail.exchange(entries);
+                long exchangedMillis = System.currentTimeMillis();
+                Until.holds(
+                        "the next hashes get a later time",
+                        () -> System.currentTimeMillis() > exchangedMillis);
             }
         }
         // then
