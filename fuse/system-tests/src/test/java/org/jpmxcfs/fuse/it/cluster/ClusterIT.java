@@ -166,7 +166,6 @@ class ClusterIT {
         cluster.awaitEqual();
         Path held = cluster.member(1).path("priv/lock/guest");
         Path wanted = cluster.member(2).path("priv/lock/guest");
-        FileTime now = FileTime.fromMillis(System.currentTimeMillis());
 
         // when
         patiently(() -> Files.createDirectory(held));
@@ -174,6 +173,7 @@ class ClusterIT {
         // then
         requireExisting(() -> Files.createDirectory(wanted));
         cluster.awaitEqual();
+        FileTime now = FileTime.fromMillis(System.currentTimeMillis()); // not older than the lock
         patiently(() -> Files.setLastModifiedTime(held, now));
         cluster.awaitEqual();
         assertThrows(AccessDeniedException.class, () -> Files.setLastModifiedTime(wanted, now));
