@@ -6,7 +6,10 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -166,6 +169,14 @@ final class Browser implements AutoCloseable {
                 Map.of(
                         "features",
                         List.of(Map.of("name", "prefers-color-scheme", "value", colours))));
+    }
+
+    /** Moves it to the zone in which it is noon, so that no day ends while it runs. */
+    void imitateNoon() {
+        int hoursWest = LocalTime.now(ZoneOffset.UTC).getHour() - 12;
+        screen.executeCdpCommand(
+                "Emulation.setTimezoneOverride",
+                Map.of("timezoneId", String.format(Locale.ROOT, "Etc/GMT%+d", hoursWest)));
     }
 
     /** How wide the page is, in pixels: more than the screen when it has to be moved sideways. */

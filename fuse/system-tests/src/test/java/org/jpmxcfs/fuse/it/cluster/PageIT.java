@@ -37,6 +37,7 @@ class PageIT {
         cluster = Cluster.of(PageIT.class, 3, Cluster.SMALL, "--web");
         Member first = cluster.member(1);
         browser = Browser.on(first.host(), first.daemon().beside("browser"));
+        browser.imitateNoon();
         browser.open(link());
         browser.awaitText(".verdict", "3 of 3 members online");
     }
