@@ -722,6 +722,9 @@ final class RecoveryCase {
         DirectoryCopy.EXACT.copy(lagging.path(), damaged);
         RecoveryAttempt node = new RecoveryAttempt(damaged, life, transcript::add);
         archiveAtRandom(node);
+        if (Target.SEGMENT.in(damaged).size() == 1) {
+            return; // no segment has ended, so there is none to damage
+        }
         String segment = anyEndedSegment();
         node.whileRunning(
                 UNLIMITED,

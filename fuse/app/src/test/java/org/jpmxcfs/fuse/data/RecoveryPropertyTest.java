@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.data;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -109,6 +110,17 @@ class RecoveryPropertyTest {
                 Integer.getInteger("recovery.seeds", 12),
                 Optional.empty(),
                 RecoveryCase::runSnapshot);
+    }
+
+    @Test
+    void shouldDamageNothingOfALaggingMemberWithoutAnEndedSegment() throws IOException {
+        NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
+        RecoveryCase member = new RecoveryCase(391_514, temp.resolve("case"), origins);
+
+        assertEquals(
+                Map.of(RecoveryProperty.NO_UNCHECKED_EXCEPTION, true),
+                member.runSnapshot(),
+                member::transcript);
     }
 
     /** On btrfs, the journal also has the appender of ZFS. */
