@@ -248,8 +248,8 @@ class LauncherTest {
 
     @Test
     void shouldTellTheSignalWhenTheDaemonIsKilledWhileItStarts() throws Exception {
-        // given
-        java("kill -9 $$");
+        // given: the launcher waits already, since Bash can miss the status of an earlier end
+        java("while grep -q '^State:.[RD]' /proc/$PPID/status; do :; done; kill -9 $$");
 
         // when
         CommandRun run = launch("mount");
