@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.it;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -56,8 +57,8 @@ final class TortureClient implements Runnable, AutoCloseable {
                 new ProcessBuilder("perl", "-e", program())
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
-        answers = process.inputReader(ISO_8859_1);
-        requests = process.outputWriter(ISO_8859_1);
+        answers = process.inputReader(UTF_8);
+        requests = process.outputWriter(UTF_8); // they have the path of the checkout
     }
 
     private static String program() throws IOException {

@@ -99,8 +99,11 @@ final class Footprint {
     /** The name of a program; for {@code sh -c}, that of its command. */
     private static String program(String arguments) {
         List<String> words = paths(arguments);
-        String command = words.contains("-c") ? words.get(words.size() - 1) : words.get(0);
-        return command.replaceAll(" .*", "").replaceAll(".*/", "");
+        String command =
+                words.contains("-c")
+                        ? words.get(words.size() - 1).replaceAll(" .*", "")
+                        : words.get(0);
+        return command.replaceAll(".*/", "");
     }
 
     private static List<String> paths(String arguments) {
