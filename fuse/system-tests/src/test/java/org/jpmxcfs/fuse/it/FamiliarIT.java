@@ -238,7 +238,7 @@ class FamiliarIT {
 
     private void lookToToolsAsTheOriginalDoes() {
         // given
-        String mount = daemon.mount().toString();
+        String mount = ShellWord.of(daemon.mount());
 
         // when, then
         assertEquals(List.of(".", ".."), lines("ls -a " + mount).subList(0, 2));
@@ -246,7 +246,8 @@ class FamiliarIT {
         assertEquals(11, inodes.size(), "six computed files, four links, cluster-id");
         assertEquals(inodes.size(), Set.copyOf(inodes).size(), inodes::toString);
         assertEquals(List.of("/dev/fuse fuse"), lines("findmnt -rno SOURCE,FSTYPE " + mount));
-        assertEquals(List.of(mount), lines("findmnt -t fuse -rno TARGET " + mount));
+        assertEquals(
+                List.of(daemon.mount().toString()), lines("findmnt -t fuse -no TARGET " + mount));
     }
 
     private static List<String> lines(String command) {

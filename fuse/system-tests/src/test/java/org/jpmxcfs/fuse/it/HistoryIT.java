@@ -453,12 +453,14 @@ class HistoryIT {
                 data 0
                 """
                         .formatted(seconds, first);
-        String script = "git init -q --bare $0 && printf %s \"$1\" | git -C $0 fast-import --quiet";
+        String script =
+                "git init -q --bare \"$0\" && printf %s \"$1\" | git -C \"$0\" fast-import --quiet";
         CommandRun.of("sh", "-c", script, mirror.toString(), old).requireSuccess();
         Files.writeString(daemon.mount("domains.cfg"), "openid: a\n\tclient-key Secret\n");
 
         // when
-        String export = "$0 history --fast-export --data-dir=$1 | git -C $2 fast-import --quiet";
+        String export =
+                "\"$0\" history --fast-export --data-dir=\"$1\" | git -C \"$2\" fast-import --quiet";
         String launcher = Daemon.installLauncher().toString();
         List<String> said = new ArrayList<>();
         Polling.await(

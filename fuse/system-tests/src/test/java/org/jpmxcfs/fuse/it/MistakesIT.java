@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -71,7 +72,7 @@ class MistakesIT {
                 mistake("replay --to=1 --into=DATA/config.db", "database of a running daemon"),
                 mistake("restore / --at=1 --into=DATA/config.db", "database of a running daemon"),
                 // What was never there.
-                mistake("log MOUNT", "MOUNT is not a guest", "--mount=MOUNT"),
+                mistake("log MOUNT", "MOUNT is not a guest", "--mount=QUOTED_MOUNT"),
                 mistake("diff nothing", "nothing: the history has no such file", "history ."),
                 mistake("history nothing", "has no such guest, path, object", "jpmxcfs history"),
                 mistake(
@@ -175,7 +176,8 @@ class MistakesIT {
         assertOneLine(FAILED, inside, "cannot be inside the mount " + other, "--data-dir");
         assertOneLine(FAILED, same, "cannot be inside the mount " + other, "--data-dir");
         assertOneLine(FAILED, inAnother, "cannot be inside the mount MOUNT", "--data-dir");
-        assertOneLine(FAILED, inUse, "mounted on MOUNT", "jpmxcfs umount MOUNT", "--data-dir");
+        assertOneLine(
+                FAILED, inUse, "mounted on MOUNT", "jpmxcfs umount QUOTED_MOUNT", "--data-dir");
         assertOneLine(FAILED, twice, "MOUNT: jpmxcfs is mounted here already", "jpmxcfs umount");
         assertOneLine(FAILED, full, "no space left", small + "", "free some");
         try (Stream<Path> left = Files.list(other)) {
@@ -332,7 +334,8 @@ class MistakesIT {
     }
 
     private String placed(String text) {
-        return text.replace("MOUNT", daemon.mount() + "")
+        return text.replace("QUOTED_MOUNT", ShellWord.of(daemon.mount()))
+                .replace("MOUNT", daemon.mount() + "")
                 .replace("DATA", daemon.data() + "")
                 .replace("BESIDE", daemon.beside("") + "");
     }

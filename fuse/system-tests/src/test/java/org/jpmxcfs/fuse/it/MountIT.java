@@ -176,7 +176,9 @@ class MountIT {
         assertEquals(1, status.status());
         assertTrue(status.err().contains("has died"), status::err);
         String line = Pattern.quote(daemon.mount().toString()) + " +- +dead\\b";
-        assertTrue(all.err().contains(daemon.mount() + "' (add its --data-dir"), all::toString);
+        assertTrue(
+                all.err().contains(ShellWord.of(daemon.mount()) + "' (add its --data-dir"),
+                all::toString);
         assertTrue(Pattern.compile(line).matcher(all.out()).find(), all::toString);
         assertEquals("kept", Files.readString(daemon.mount("file")));
         requireOddFile();

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -77,7 +78,9 @@ class PackageIT {
         assertEquals(
                 "jpmxcfs-proxmox-ui\n",
                 CommandRun.of("dpkg-deb", "--field", files.get(2), "Package").out());
-        assertTrue(made.err().endsWith("apt install " + files.get(0) + "\n"), made::toString);
+        assertTrue(
+                made.err().endsWith("apt install " + ShellWord.of(Path.of(files.get(0))) + "\n"),
+                made::toString);
         requireIgnoredByGit(files);
         String version = CommandRun.of("dpkg-deb", "--field", files.get(0), "Version").out();
         requireReproducible(files.get(1));

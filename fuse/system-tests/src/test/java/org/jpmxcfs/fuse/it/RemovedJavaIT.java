@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,8 @@ class RemovedJavaIT {
             CommandRun removed = health(daemon);
 
             // then
-            String restart = "'jpmxcfs umount " + daemon.mount() + " && jpmxcfs mount ";
+            String restart =
+                    "'jpmxcfs umount " + ShellWord.of(daemon.mount()) + " && jpmxcfs mount ";
             assertFalse(before.out().contains("Java"), before::toString);
             assertEquals(0, updated.status(), updated::toString);
             assertTrue(updated.out().contains("Java was updated"), updated::toString);
