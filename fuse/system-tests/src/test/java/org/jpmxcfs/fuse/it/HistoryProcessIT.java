@@ -28,6 +28,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Nothing that the history process suffers reaches the mount, and it ends with its daemon. */
 class HistoryProcessIT {
@@ -49,9 +50,9 @@ class HistoryProcessIT {
     private FutureTask<Void> client;
 
     @BeforeEach
-    void start() throws IOException {
+    void start(@TempDir Path withoutBlanks) throws IOException {
         daemon = Daemon.of(HistoryProcessIT.class);
-        javaOptions = Files.writeString(daemon.beside("java-options"), "");
+        javaOptions = Files.writeString(withoutBlanks.resolve("java-options"), "");
         daemon.setEnvironment("JPMXCFS_HISTORY_JAVA_OPTS", "@" + javaOptions);
         daemon.setEnvironment("JPMXCFS_TEST_HISTORY_ON_REQUEST", "false");
         daemon.startInForeground();
