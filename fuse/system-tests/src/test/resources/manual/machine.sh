@@ -36,8 +36,7 @@ install_service() {
 log_in_as_user() {
     local closed=$checkout/fuse/target
     if [[ ! -d /mnt/alice ]]; then
-        # The build has used the umask of whoever runs the tests.
-        chmod go+x "$closed" && chmod -R go+rX "$closed/jpmxcfs"
+        chmod go+x "$closed" # the build has had the umask of whoever runs the tests
         # The program stays visible, also below a directory that only root may enter.
         mount --mkdir --bind "$closed" /dev/shm/.target
         while [[ $closed ]] && ! setpriv --reuid=4242 --regid=4242 --clear-groups test -x "$closed"; do

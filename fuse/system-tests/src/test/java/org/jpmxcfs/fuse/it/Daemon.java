@@ -153,6 +153,9 @@ public final class Daemon implements AutoCloseable {
                     Checkout.FUSE.resolve("bin").resolve(script),
                     launcher().resolveSibling(script));
         }
+        // Tests also run it as other users, and the build has had the umask of whoever runs them.
+        // The command may fail for a file that another test has just renamed.
+        CommandRun.of("chmod", "-R", "go+rX", BUILT.toString());
         return launcher();
     }
 
