@@ -379,7 +379,7 @@ show_tests() {
     while IFS= read -r line; do
         printf '%s\n' "$line" >>"$1"
         case $line in
-            'Thread "'*) is_stack=true ;;
+            \"*RUNNABLE | \"*WAITING | \"*BLOCKED) is_stack=true ;;
             $'\tat '*) ;;
             *) is_stack= ;;
         esac

@@ -96,8 +96,7 @@ public final class HangWatch implements TestExecutionListener {
                 .forEach(
                         (thread, stack) -> {
                             text.append(
-                                    "Thread \"%s\" %s\n"
-                                            .formatted(thread.getName(), thread.getState()));
+                                    "\"%s\" %s\n".formatted(thread.getName(), thread.getState()));
                             for (StackTraceElement frame : stack) {
                                 text.append("\tat ").append(frame).append('\n');
                             }

@@ -788,7 +788,8 @@ class LauncherTest {
     void shouldShowTheStacksAndTheNameOfATestThatHangs() throws Exception {
         // given
         String hang = "[ERROR] DriftTest.shouldEnd: hangs for 360 s, so its JVM is ended";
-        String report = hang + "\nThread \"main\" WAITING\n\tat org.a.DriftTest.shouldEnd";
+        String report =
+                hang + "\n\"main\" prio=5 Id=1 TIMED_WAITING\n\tat org.a.DriftTest.shouldEnd";
         Path output =
                 Files.writeString(dir.resolve("output"), report + "\nlogged\n\tat org.a.Other\n");
         Path log = dir.resolve("test.log");
