@@ -33,6 +33,9 @@ public final class Until {
             if (end - first > limit.toNanos()) {
                 throw new AssertionError("not within " + limit.toSeconds() + " s: " + what.get());
             }
+            if (Thread.currentThread().isInterrupted()) { // by the timeout of the test
+                throw new AssertionError("interrupted before this held: " + what.get());
+            }
             // What is waited for needs the processor more than a look that runs a command. A
             // long wait may end a twentieth later.
             long pause = Math.max(4 * (end - begin), (end - first) / 20);
