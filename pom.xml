@@ -51,6 +51,7 @@
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <fray.version>0.9.2</fray.version>
     <jmh.version>1.37</jmh.version>
+    <google-java-format.version>1.28.0</google-java-format.version>
 
     <!-- Chronicle Queue reaches into the JDK; JDK 24 and later also ask before native access. -->
     <jvm.opens>--add-opens java.base/java.lang.reflect=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED</jvm.opens>
@@ -549,7 +550,7 @@
             <configuration>
               <java>
                 <googleJavaFormat>
-                  <version>1.28.0</version>
+                  <version>${google-java-format.version}</version>
                   <style>AOSP</style>
                 </googleJavaFormat>
               </java>
@@ -742,6 +743,7 @@
       </activation>
       <properties>
         <!-- The last google-java-format for JDK 17 does not run on 25; one format for all is checked on 17 and 21. -->
+        <google-java-format.version>1.30.0</google-java-format.version>
         <spotless.check.skip>true</spotless.check.skip>
         <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
       </properties>
