@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.NeedsRoot;
@@ -208,11 +209,11 @@ class FullDiskTest {
             // when
             journal.endSegment();
             assertFull(() -> Samples.append(journal, 1));
-            Files.delete(disk.resolve("name1"));
+            freeName("name1");
             // then
             entries.addAll(Samples.append(journal, 10));
         }
-        Files.delete(disk.resolve("name2"));
+        freeName("name2");
         try (ChronicleJournal journal = open()) {
             assertEquals(entries, Samples.readAll(journal.reader(1)));
         }
@@ -292,6 +293,12 @@ class FullDiskTest {
 
     private static boolean run(String... command) throws Exception {
         return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
+    }
+
+    /** A deleted file also counts while it is mapped, and Chronicle unmaps in the background. */
+    private void freeName(String name) throws IOException {
+        BackgroundResourceReleaser.releasePendingResources();
+        Files.delete(disk.resolve(name));
     }
 
     private ChronicleJournal open() throws JournalException {
