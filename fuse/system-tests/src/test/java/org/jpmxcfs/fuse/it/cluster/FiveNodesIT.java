@@ -83,11 +83,18 @@ class FiveNodesIT {
             // then
             byte[] get = Messages.getStatus("node1", "ceph");
             Until.holds("it has arrived", () -> Arrays.equals(VALUE, there.ask(get).data()));
-            Until.holds("its version is shown", () -> version(other, "node1", "ceph") == 0);
+            Until.holds("its version is shown", () -> version(other, "node1", "ceph") >= 0);
             Until.holds("the line is there", () -> logged(other, "from node1") == 1);
             byte[] log = done(there.ask(Messages.readLog(50, "")));
             assertTrue(new String(log, ISO_8859_1).contains("from node1"));
             assertEquals(ENOENT, there.ask(Messages.getStatus("", "ceph")).error());
+
+            // when
+            int before = version(other, "node1", "ceph");
+            done(here.ask(Messages.setStatus("ceph", "{}\0".getBytes(US_ASCII))));
+
+            // then
+            Until.holds("its version has risen", () -> version(other, "node1", "ceph") > before);
         }
     }
 
@@ -214,7 +221,10 @@ class FiveNodesIT {
         return reply.data();
     }
 
-    /** How many times a status entry was replaced, as a node shows it; -1 where it has none. */
+    /**
+     * The version of a status entry, as a node shows it; -1 where it has none. It counts each copy
+     * that has arrived, and after a partition two nodes may briefly have two connections.
+     */
     private static int version(Member at, String node, String key) throws IOException {
         return json(at.path(".version")).at("/kvstore/" + node + "/" + key).asInt(-1);
     }
