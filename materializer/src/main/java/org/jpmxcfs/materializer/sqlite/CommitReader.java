@@ -4,7 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,14 +30,7 @@ import org.jpmxcfs.log.model.Transfer;
  * them. What cannot be read is missing from its transaction.
  */
 public final class CommitReader implements AutoCloseable {
-    private static final int HEADER_BYTES = 32;
     private static final int FRAME_HEADER_BYTES = 24;
-    private static final int MAGIC = 0x377f0682; // its last bit says how checksums read the bytes
-    private static final int PAGE_SIZE_OFFSET = 8;
-    private static final int PAGE_BYTES_MIN = 512;
-    private static final int PAGE_BYTES_MAX = 64 << 10;
-    private static final int SALT_OFFSET = 16;
-    private static final int SUM_OFFSET = 24;
     private static final int FRAME_SIZE_OFFSET = 4; // of the database; 0 within a transaction
     private static final int FRAME_SALT_OFFSET = 8;
     private static final int FRAME_SUM_OFFSET = 16;
@@ -57,13 +49,10 @@ public final class CommitReader implements AutoCloseable {
     private Object identity; // of the open log
     private Named named; // at the last look; null before the first
     private boolean isInterrupted;
-    private boolean hasHeader; // whether the fields below are those of the open log
     private boolean hasPageMaps; // as with auto_vacuum
-    private int pageBytes;
-    private boolean isBigEndian;
-    private long salt;
+    private WalHeader header; // of the open log; null while it has none
     private long offset; // behind the last transaction
-    private int[] sum; // at that offset
+    private long sum; // at that offset
 
     /**
      * The files that have the names of database and log.
@@ -125,7 +114,7 @@ public final class CommitReader implements AutoCloseable {
 
     /** The next transaction; null while there is none. */
     public Commit next() throws IOException {
-        Commit next = hasHeader ? read() : null;
+        Commit next = header != null ? read() : null;
         if (next != null) {
             return next;
         }
@@ -170,41 +159,39 @@ public final class CommitReader implements AutoCloseable {
 
     /** Whether what was read last is the end of the present log, and not of an earlier one. */
     private boolean isCurrent() throws IOException {
-        ByteBuffer header = hasHeader ? bytes(log, 0, HEADER_BYTES) : null;
-        return header != null && header.getLong(SALT_OFFSET) == salt;
+        return header != null && header.equals(readHeader());
     }
 
     /** Begins at the start of the log; false if it has none yet. */
     private boolean begin() throws IOException {
-        hasHeader = false;
-        ByteBuffer header = bytes(log, 0, HEADER_BYTES);
-        if (header == null || (header.getInt(0) & ~1) != MAGIC) {
+        header = readHeader();
+        if (header == null) {
             return false;
         }
-        isBigEndian = (header.getInt(0) & 1) == 1;
-        pageBytes = header.getInt(PAGE_SIZE_OFFSET);
-        salt = header.getLong(SALT_OFFSET);
-        sum = add(new int[2], header, 0, SUM_OFFSET);
-        offset = HEADER_BYTES;
-        boolean isPageSize =
-                Integer.bitCount(pageBytes) == 1
-                        && pageBytes >= PAGE_BYTES_MIN
-                        && pageBytes <= PAGE_BYTES_MAX;
-        hasHeader = isPageSize && isSum(sum, header, SUM_OFFSET); // otherwise it is being written
-        return hasHeader;
+        sum = header.checksum();
+        offset = WalHeader.BYTES;
+        return true;
+    }
+
+    /** Null if the log has no header, or it is being written. */
+    private WalHeader readHeader() throws IOException {
+        ByteBuffer start = bytes(log, 0, WalHeader.BYTES);
+        return start == null ? null : WalHeader.parse(start).orElse(null);
     }
 
     private Commit read() throws IOException {
         Map<Integer, ByteBuffer> pages = new HashMap<>();
-        int[] now = sum;
+        int pageBytes = header.pageBytes();
+        long now = sum;
         long at = offset;
         while (true) {
             ByteBuffer frame = bytes(log, at, FRAME_HEADER_BYTES + pageBytes);
-            if (frame == null || frame.getLong(FRAME_SALT_OFFSET) != salt) {
+            if (frame == null || frame.getLong(FRAME_SALT_OFFSET) != header.salt()) {
                 return null;
             }
-            now = add(add(now, frame, 0, FRAME_SALT_OFFSET), frame, FRAME_HEADER_BYTES, pageBytes);
-            if (!isSum(now, frame, FRAME_SUM_OFFSET)) {
+            now = header.addToChecksum(now, frame, 0, FRAME_SALT_OFFSET);
+            now = header.addToChecksum(now, frame, FRAME_HEADER_BYTES, pageBytes);
+            if (now != frame.getLong(FRAME_SUM_OFFSET)) {
                 return null;
             }
             at += frame.capacity();
@@ -272,7 +259,7 @@ public final class CommitReader implements AutoCloseable {
 
     /** A map of pages stands before those that it describes. */
     private boolean mayBeOfTable(int number) {
-        int mapDistance = pageBytes / MAP_ENTRY_BYTES + 1;
+        int mapDistance = header.pageBytes() / MAP_ENTRY_BYTES + 1;
         return number >= FIRST_FREE_PAGE
                 && !(hasPageMaps && (number - FIRST_FREE_PAGE) % mapDistance == 0);
     }
@@ -295,6 +282,7 @@ public final class CommitReader implements AutoCloseable {
         TablePage last = known.get(number);
         if (last == null) {
             try (FileChannel file = FileChannel.open(database)) {
+                int pageBytes = header.pageBytes();
                 ByteBuffer page = bytes(file, (number - 1L) * pageBytes, pageBytes);
                 last = page == null ? TablePage.NONE : tablePage(page);
             }
@@ -450,23 +438,6 @@ public final class CommitReader implements AutoCloseable {
         return value << 8 | from.get() & 0xff;
     }
 
-    private int[] add(int[] to, ByteBuffer from, int start, int length) {
-        ByteBuffer words =
-                from.duplicate()
-                        .order(isBigEndian ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
-        int first = to[0];
-        int second = to[1];
-        for (int at = start; at < start + length; at += 8) {
-            first += words.getInt(at) + second;
-            second += words.getInt(at + 4) + first;
-        }
-        return new int[] {first, second};
-    }
-
-    private static boolean isSum(int[] sum, ByteBuffer in, int at) {
-        return in.getInt(at) == sum[0] && in.getInt(at + 4) == sum[1];
-    }
-
     /** That many bytes; null if the file ends before. */
     private static ByteBuffer bytes(FileChannel file, long from, int count) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(count);
@@ -480,7 +451,7 @@ public final class CommitReader implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        hasHeader = false;
+        header = null;
         if (log != null) {
             log.close();
             log = null;

@@ -21,7 +21,6 @@ import java.util.Optional;
  */
 public final class LiveDatabase {
     private static final Path PROCESSES = Path.of("/proc");
-    private static final int LOG_HEADER_BYTES = 32;
     private static final int ATTEMPTS_MAX = 10;
 
     private LiveDatabase() {}
@@ -94,7 +93,7 @@ public final class LiveDatabase {
             return Files.getLastModifiedTime(database).toString();
         }
         try (InputStream in = Files.newInputStream(log.get())) {
-            return HexFormat.of().formatHex(in.readNBytes(LOG_HEADER_BYTES));
+            return HexFormat.of().formatHex(in.readNBytes(WalHeader.BYTES));
         }
     }
 
