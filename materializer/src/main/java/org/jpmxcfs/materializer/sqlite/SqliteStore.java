@@ -263,7 +263,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     /**
      * Rewrites the file, so that no bytes of deleted and replaced rows remain in it and in the log.
-     * Throws {@code BUSY} while another process reads an older state.
+     * Throws {@code BUSY} while a reader uses an older state.
      */
     public synchronized void eraseRemnants() throws StoreException {
         if (closed || frozen != null) {
@@ -272,9 +272,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         repairIfTouched();
         checkpoint();
         if (!isCheckpointed) {
-            throw new StoreException(
-                    Reason.BUSY,
-                    file + " is being read by another process; wait for it or stop it");
+            throw heldByReader();
         }
         try {
             writer();
@@ -336,6 +334,14 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                     writer().commit(next);
                     state = next;
                 });
+    }
+
+    /** The reader may be one of this process, such as the copy of the tree for another member. */
+    private StoreException heldByReader() {
+        return new StoreException(
+                Reason.BUSY,
+                file
+                        + " is still being read in an older state; wait for that to end, and close any program that has it open");
     }
 
     private RowWriter writer() throws SQLException, StoreException {
@@ -538,14 +544,12 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     /**
      * Ends all writing and copies the log into the database file, so that another file can take its
      * name. From here on, {@link #read} returns the present contents, even if the file is renamed.
-     * Throws {@code BUSY} if another process reads for too long; nothing has changed then.
+     * Throws {@code BUSY} if a reader uses an older state for too long; nothing has changed then.
      */
     synchronized void freeze() throws StoreException {
         try {
             if (!copyLog()) {
-                throw new StoreException(
-                        Reason.BUSY,
-                        file + " is being read by another process; wait for it or stop it");
+                throw heldByReader();
             }
             frozen = DatabaseReader.openFrozen(file);
             contents = frozen;

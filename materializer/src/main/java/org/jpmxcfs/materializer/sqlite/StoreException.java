@@ -102,7 +102,13 @@ public final class StoreException extends IOException {
         SQLiteErrorCode code = primaryCode(cause);
         return switch (code) {
             case SQLITE_FULL -> full(file, cause);
-            case SQLITE_BUSY, SQLITE_LOCKED, SQLITE_PROTOCOL ->
+            case SQLITE_LOCKED, SQLITE_PROTOCOL ->
+                    new StoreException(
+                            Reason.BUSY,
+                            "%s: SQLite found no consistent state to read (%s); try again"
+                                    .formatted(file, code.name()),
+                            cause);
+            case SQLITE_BUSY ->
                     new StoreException(
                             Reason.BUSY,
                             file + " is locked by another process; stop that process first",

@@ -27,6 +27,10 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 class SqliteStoreTest {
     @TempDir Path directory;
@@ -192,6 +196,22 @@ class SqliteStoreTest {
             // then
             assertEquals(Reason.BUSY, refusal.reason());
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SQLITE_PROTOCOL", "SQLITE_LOCKED"})
+    void shouldBlameNoProcessForAnErrorThatNamesNoLockOfOne(SQLiteErrorCode code) {
+        // when
+        StoreException failure = StoreException.of(file(), new SQLiteException("failed", code));
+
+        // then
+        assertEquals(
+                file()
+                        + ": SQLite found no consistent state to read ("
+                        + code.name()
+                        + "); try again",
+                failure.getMessage());
+        assertTrue(StoreException.mayPass(failure));
     }
 
     @Test
