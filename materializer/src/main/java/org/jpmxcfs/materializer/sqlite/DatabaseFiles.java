@@ -110,6 +110,19 @@ final class DatabaseFiles {
     }
 
     /**
+     * Whether the log has bytes, all of which SQLite ignores: the log ends before its first frame,
+     * or its header is damaged.
+     */
+    static boolean isLogIgnored(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(beside(file, "-wal"))) {
+            byte[] start = in.readNBytes(WalHeader.BYTES + 1);
+            return start.length > WalHeader.BYTES
+                    ? WalHeader.parse(ByteBuffer.wrap(start)).isEmpty()
+                    : start.length > 0;
+        }
+    }
+
+    /**
      * Whether a database that is not in use is complete without a log. An empty log, which a failed
      * opening leaves, is deleted.
      */

@@ -112,18 +112,28 @@ public final class LiveDatabase {
         return deletedLog(database).or(() -> Optional.of(named).filter(Files::exists));
     }
 
+    /** Whether a process has this file open for writing. This reads the descriptors of all. */
+    static boolean isOpenForWriting(Path file) throws IOException {
+        return descriptorBeside(file, "").isPresent();
+    }
+
     private static Optional<Path> deletedLog(Path database) throws IOException {
-        if (Files.notExists(database) || Files.notExists(PROCESSES)) {
+        return descriptorBeside(database, "-wal (deleted)");
+    }
+
+    /** In a process that can write a file, the descriptor that has its name with this ending. */
+    private static Optional<Path> descriptorBeside(Path file, String ending) throws IOException {
+        if (Files.notExists(file) || Files.notExists(PROCESSES)) {
             return Optional.empty();
         }
-        String file = database.toRealPath().toString();
+        String name = file.toRealPath().toString();
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
             for (Path process : processes) {
                 Map<String, Path> open = writableFiles(process);
-                Path log = open.get(file + "-wal (deleted)");
+                Path found = open.get(name + ending);
                 // In a container, the same name is another file.
-                if (log != null && open.containsKey(file) && isSame(open.get(file), database)) {
-                    return Optional.of(log);
+                if (found != null && open.containsKey(name) && isSame(open.get(name), file)) {
+                    return Optional.of(found);
                 }
             }
         }

@@ -1,5 +1,6 @@
 package org.jpmxcfs.materializer.sqlite;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -101,9 +102,13 @@ final class SqliteConnections {
         return open(file, SQLiteOpenMode.READWRITE, "");
     }
 
-    /** Opens for reading beside a writer. On a full disk, this is an {@link #inspector}. */
+    /**
+     * Opens for reading beside a writer. On a full or read-only disk, this is an {@link
+     * #inspector}.
+     */
     static Connection reader(Path file) throws SQLException {
-        return WalSpaceCheck.hasSpace(file, WalSpaceCheck.OPENING_BYTES)
+        return Files.isWritable(file.toAbsolutePath().getParent())
+                        && WalSpaceCheck.hasSpace(file, WalSpaceCheck.OPENING_BYTES)
                 ? open(file, SQLiteOpenMode.READONLY, "")
                 : inspector(file);
     }
@@ -115,11 +120,31 @@ final class SqliteConnections {
      * database until the inspector is closed.
      */
     static Connection inspector(Path file) throws SQLException {
-        if (Files.exists(DatabaseFiles.beside(file, "-shm"))) {
+        if (hasVoidLog(file)) {
+            return frozenReader(file);
+        }
+        if (Files.exists(index(file))) {
             return open(file, SQLiteOpenMode.READONLY, "?readonly_shm=1");
         }
         WalSpaceCheck.requireForOpening(file);
         return open(file, SQLiteOpenMode.READONLY, "");
+    }
+
+    /**
+     * Whether SQLite ignores the log, and no process uses its index, as after a crash between the
+     * header and the first frame. The file alone is then the whole database, and must be read so:
+     * SQLite cannot read such a log with an index that it builds in memory.
+     */
+    private static boolean hasVoidLog(Path file) {
+        try {
+            return DatabaseFiles.isLogIgnored(file) && !LiveDatabase.isOpenForWriting(index(file));
+        } catch (IOException missingOrUnreadable) {
+            return false; // SQLite reports what matters of it
+        }
+    }
+
+    private static Path index(Path file) {
+        return DatabaseFiles.beside(file, "-shm");
     }
 
     /** Opens a file that may be in use, for reading. */
@@ -182,7 +207,8 @@ final class SqliteConnections {
      * has a special meaning to the driver in it.
      */
     static String uriToRead(Path file) {
-        return uri(file) + (DatabaseFiles.hasLog(file) ? "?mode=ro" : "?immutable=1");
+        boolean needsLog = DatabaseFiles.hasLog(file) && !hasVoidLog(file);
+        return uri(file) + (needsLog ? "?mode=ro" : "?immutable=1");
     }
 
     private static String uri(Path file) {

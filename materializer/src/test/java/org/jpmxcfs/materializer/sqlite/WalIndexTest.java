@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.sql.Connection;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,6 +36,32 @@ class WalIndexTest {
         assertEquals(Optional.empty(), ofAnother);
         assertEquals(new DatabaseOrigin(DatabaseOrigin.Kind.OURS, committed), origin);
         assertEquals(LONG_AGO, Files.getLastModifiedTime(index));
+    }
+
+    @Test
+    void shouldFollowAWriterWhoseLogHasOnlyItsHeader() throws Exception {
+        // given a writer that has its index open, and has not written a frame yet
+        Path database = directory.resolve("config.db");
+        DatabasePosition next =
+                new DatabasePosition(
+                        Optional.of(UUID.randomUUID()), 7, 0, SqliteStore.UNTOUCHED_VERSION);
+        Path log = DatabaseFiles.beside(leftByAKillAt(next), "-wal");
+        try (RowWriter writer =
+                new DatabaseOpening(database).prepare(state -> new RowWriter(database))) {
+            Files.write(
+                    DatabaseFiles.beside(database, "-wal"),
+                    Arrays.copyOf(Files.readAllBytes(log), WalHeader.BYTES));
+
+            try (Connection inspector = SqliteConnections.inspector(database)) {
+                assertEquals(0, DatabasePosition.read(inspector).appliedIndex());
+
+                // when
+                writer.commit(next);
+
+                // then
+                assertEquals(next, DatabasePosition.read(inspector));
+            }
+        }
     }
 
     private Path leftByAKillAt(DatabasePosition position) throws Exception {
