@@ -154,8 +154,14 @@ public final class Daemon implements AutoCloseable {
                     launcher().resolveSibling(script));
         }
         // Tests also run it as other users, and the build has had the umask of whoever runs them.
+        // Only closed files are touched: a new change time would fail a tar that reads the file.
         // The command may fail for a file that another test has just renamed.
-        CommandRun.of("chmod", "-R", "go+rX", BUILT.toString());
+        CommandRun.of(
+                "sh",
+                "-c",
+                "find \"$0\" ! -type l \\( ! -perm -go+r -o -perm -u+x ! -perm -go+x \\)"
+                        + " -exec chmod go+rX {} +",
+                BUILT.toString());
         return launcher();
     }
 

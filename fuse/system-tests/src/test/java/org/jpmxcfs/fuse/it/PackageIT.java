@@ -56,6 +56,7 @@ class PackageIT {
         // given: the build that runs this test has made the application
         Prerequisites.require(
                 Files.exists(Daemon.BUILT.resolve("sbom.cdx.json")), "Maven to be online");
+        Daemon.installLauncher(); // so that no other test changes permissions while tar reads
         String path = pathWithout("mvn");
         Path built = Daemon.BUILT.resolve("built");
         String digest = Files.exists(built) ? Files.readString(built) : "";
