@@ -5,6 +5,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.regex.Pattern;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.sqlite.SQLiteErrorCode;
@@ -17,6 +18,12 @@ import org.sqlite.SQLiteException;
 public final class StoreException extends IOException {
     private static final long serialVersionUID = 1L;
     private static final int PRIMARY_CODE_MASK = 0xff;
+
+    /** SQLite has no checksums, and takes a damaged schema or header for another one. */
+    private static final Pattern OF_DAMAGED_SCHEMA =
+            Pattern.compile(
+                    "no such column|has no column|duplicate column name|has \\d+ columns but"
+                            + "|unknown function|ON CONFLICT|unsupported file format");
 
     public enum Reason {
         /** The disk is full; the last committed state is intact and a later try may succeed. */
@@ -121,11 +128,8 @@ public final class StoreException extends IOException {
                     mayLackSpace(cause) && WalSpaceCheck.isDiskFull(file)
                             ? full(file, cause)
                             : unreadable(file, cause);
-            // SQLite has no checksums, and takes a damaged schema or header for another one.
             case SQLITE_ERROR ->
-                    detail(cause)
-                                    .matches(
-                                            ".*(no such column|has no column|ON CONFLICT|unsupported file format).*")
+                    OF_DAMAGED_SCHEMA.matcher(detail(cause)).find()
                             ? damaged(file, detail(cause), cause)
                             : unreadable(file, cause);
             default -> unreadable(file, cause);
