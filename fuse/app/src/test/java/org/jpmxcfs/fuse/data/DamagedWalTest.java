@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.log.NeedsRoot;
-import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
@@ -151,36 +149,31 @@ class DamagedWalTest {
     @ParameterizedTest
     @MethodSource("mainDamages")
     @NeedsRoot
-    void shouldCheckAndExportFromAReadOnlyDisk(Damage damage) throws Exception {
-        Path disk = mountSmallDisk();
-        try {
+    void shouldCheckAndExportFromAReadOnlyDisk(Damage damage) throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(temp, 32)) {
             // given
-            DataDirectory data = damaged(damage, disk);
-            assertTrue(run("mount", "-o", "remount,ro", disk.toString()));
+            DataDirectory data = damaged(damage, disk.path());
+            disk.makeReadOnly();
 
             // then
             assertChecksAndExports(data);
-        } finally {
-            run("umount", "-l", disk.toString());
         }
     }
 
     @ParameterizedTest
     @MethodSource("mainDamages")
     @NeedsRoot
-    void shouldServeOnAFullDiskAndWriteWhenThereIsSpace(Damage damage) throws Exception {
-        Path disk = mountSmallDisk();
-        try {
+    void shouldServeOnAFullDiskAndWriteWhenThereIsSpace(Damage damage) throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(temp, 32)) {
             // given
-            DataDirectory data = damaged(damage, disk);
-            Path ballast = disk.resolve("ballast");
-            assertThrows(IOException.class, () -> Files.write(ballast, new byte[32 << 20]));
+            DataDirectory data = damaged(damage, disk.path());
+            disk.fill();
 
             // when
             assertChecksAndExports(data);
             try (StoredNode node = StoredNode.withoutTimedFlush(data.path())) {
                 assertHasAllWrites(node, damage);
-                Files.delete(ballast);
+                Files.delete(disk.path().resolve("ballast"));
                 node.write("old", "replaced");
                 node.materializer.flush();
 
@@ -188,8 +181,6 @@ class DamagedWalTest {
                 long inode = node.materializer.tree().find("old").inode();
                 assertEquals("replaced".length(), node.materializer.store().read(inode).length);
             }
-        } finally {
-            run("umount", "-l", disk.toString());
         }
     }
 
@@ -228,17 +219,5 @@ class DamagedWalTest {
     private static void assertSucceeds(CommandRun run) {
         assertEquals(0, run.status(), run::toString);
         assertEquals("", run.err());
-    }
-
-    private Path mountSmallDisk() throws Exception {
-        Path disk = Files.createDirectory(temp.resolve("disk"));
-        Prerequisites.require(
-                run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString()),
-                "the right to mount");
-        return disk;
-    }
-
-    private static boolean run(String... command) throws Exception {
-        return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
     }
 }

@@ -58,6 +58,11 @@ public record SmallDisk(Path path) implements AutoCloseable {
         assertEquals(0, run("head -c " + taken + " /dev/zero >>disk/ballast && sync -f disk"));
     }
 
+    /** As the kernel does after an error of the disk. */
+    public void makeReadOnly() throws IOException {
+        assertEquals(0, run("mount -o remount,ro disk"));
+    }
+
     /** Keeps the present blocks of all files from being freed. btrfs only. */
     public void snapshot() throws IOException {
         assertEquals(0, run("btrfs subvolume snapshot -r disk disk/snapshot"));
