@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -18,7 +17,6 @@ import java.util.function.UnaryOperator;
 import net.openhft.chronicle.core.Jvm;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
-import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.EntryLookup;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.Journal;
@@ -28,22 +26,35 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.chronicle.JournalDirectory.WriterLock;
+import org.jpmxcfs.log.chronicle.SegmentLifecycle.Beginning;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.DirtyPages;
-import org.jpmxcfs.log.util.DiskProbe;
 import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.log.util.Polling;
 
 /**
- * The journal on Chronicle Queue. One thread at a time may append, save a ballot or a commit index,
- * truncate or restart. All other methods may be called from any thread, also those that drop or
- * compress segments. {@link #close} waits for a change or sync that is under way, and later ones
- * fail.
+ * The journal on Chronicle Queue: numbered entries, and the ballot and commit index of Raft.
+ *
+ * <p>A <em>segment</em> is one file of the journal, with consecutive records. The newest segment is
+ * <em>open</em> while this journal appends to it; all others have ended, and get no further record.
+ * {@link SegmentLifecycle} ends, begins and resumes segments, {@link SegmentWriter} appends to the
+ * open one, {@link GroupSync} syncs it, and {@link SegmentStore} keeps the ended ones.
+ *
+ * <p>One thread at a time may append, save a ballot or a commit index, truncate or restart. All
+ * other methods may be called from any thread, also those that drop or compress segments. {@link
+ * #close} waits for a change or sync that is under way, and later ones fail.
+ *
+ * <p>These invariants hold:
+ *
+ * <ul>
+ *   <li>A directory has at most one writer, in any process.
+ *   <li>The entries from {@link #firstIndex} to {@link #lastIndex} have no gap, and those up to
+ *       {@link #syncedIndex} survive a power failure. Committed entries are never truncated.
+ *   <li>A change that a full disk refuses has no effect, and can be repeated. After any other
+ *       failure of the storage, all changes and syncs fail.
+ * </ul>
  */
 public final class ChronicleJournal implements Journal {
-    /** A segment from further in the future was begun while the clock was wrong. */
-    private static final long CLOCK_ERROR_MILLIS_MAX = 86_400_000;
-
     private static final Duration RESUMED_WITHIN = Duration.ofSeconds(5);
 
     /** Making space may take two steps: the newest segment ends, and then it is deleted. */
@@ -52,30 +63,17 @@ public final class ChronicleJournal implements Journal {
     /** Well below the silence that causes an election. */
     private static final Duration STALL = Duration.ofMillis(100);
 
-    /** At this speed, an append can afford the syncs of a new segment. */
-    private static final Duration QUICK_SYNC_MAX = Duration.ofMillis(250);
-
-    private static final Duration PROBE_VALID = Duration.ofSeconds(5);
-
-    /** When a resumed segment gives way to one of Chronicle's appender: well after the start. */
-    private static final long RESUMED_MILLIS = 60_000;
-
     private final JournalConfig config;
     private final InstantSource clock;
     private final WriterLock lock;
-    private final UUID id;
     private final SegmentWriter writer;
     private final RecordCodec codec = new RecordCodec();
     private final ByteBuffer frame; // where a record is encoded before it is appended
     private final Object writing = new Object(); // held by each change and by close
     private final GroupSync sync;
     private final SegmentStore segments;
-    private volatile BooleanSupplier isDiskQuick = () -> true;
-    private OptionalLong postponedMillis = OptionalLong.empty(); // since when a segment is due
-    private long dueMillis = Long.MAX_VALUE; // when a resumed segment ends, if before its limits
+    private final SegmentLifecycle lifecycle;
     private volatile long appendingSinceNanos; // 0 while no record is being appended
-    private final long foundBytes; // size of the newest segment when the journal was opened
-    private Path unclosed; // that segment while it lacks its closing mark; otherwise null
     private volatile SegmentStart.Boot boot;
     private volatile long lastIndex;
     private volatile Ballot ballot;
@@ -86,7 +84,6 @@ public final class ChronicleJournal implements Journal {
     private volatile Runnable spaceCheck = () -> {};
     private long checkedBytes; // what the writer had allocated at the last space check
     private volatile long refusedBytes;
-    private volatile boolean isSegmentEnded; // the next append begins a new one
     private volatile boolean isSuspended;
     private volatile String obstacle = ""; // why deleted files are not restored, if that is known
     private volatile boolean isClosed;
@@ -100,20 +97,15 @@ public final class ChronicleJournal implements Journal {
         this.config = config;
         this.clock = clock;
         this.lock = lock;
-        this.id = table.isEmpty() ? UUID.randomUUID() : table.newest().start().journal();
         this.boot = found.nextBoot();
         this.lastIndex = table.isEmpty() ? config.coveredIndex() : found.records.lastIndex;
         this.ballot = found.records.ballot;
         this.committedIndex = found.records.committedIndex;
-        this.foundBytes =
-                found.newest == null ? 0 : JournalDirectory.closedBytes(found.newest.offset());
-        if (found.newest != null && found.newest.end() != SegmentScan.End.CLOSED) {
-            unclosed = table.newest().file();
-        }
         this.writer = new SegmentWriter(config.directory(), newestCycle);
         this.frame = writer.frame;
         this.sync = new GroupSync(config, writer, this::lastIndex);
         this.segments = new SegmentStore(config.directory(), table, this::lastIndex);
+        this.lifecycle = new SegmentLifecycle(config, clock, found, writer, sync, segments);
     }
 
     // --- opening --------------------------------------------------------------------------------
@@ -191,77 +183,16 @@ public final class ChronicleJournal implements Journal {
         }
     }
 
-    /** Closes the last segment of the previous run. With copy-on-write, that needs space. */
-    private void closeFound() throws JournalException {
-        try {
-            if (unclosed != null && Files.exists(unclosed)) {
-                SegmentFile.close(unclosed, foundBytes - JournalDirectory.CLOSE_MARK_BYTES);
-            }
-            unclosed = null;
-        } catch (IOException e) {
-            throw IoErrors.notWritten("cannot close " + unclosed, config.directory(), e);
-        }
-    }
-
     private void start(JournalScan found, boolean resumes) throws JournalException {
         try {
-            if (!resumes || !continueFound(found)) {
-                beginFirstSegment();
+            if (!resumes || !lifecycle.resume(found)) {
+                lifecycle.beginFirst(beginningAt(lastIndex + 1, false));
             }
         } catch (JournalException e) {
             close();
             throw e;
         }
         sync.task.start();
-    }
-
-    /** Returns false if the disk is too full even for that. */
-    private boolean continueFound(JournalScan found) throws JournalException {
-        try {
-            writer.resume(unclosed, found.newest.offset());
-        } catch (IOException e) {
-            if (SystemError.isDiskFull(e)) {
-                return false;
-            }
-            throw writer.fail("continuing " + unclosed, e);
-        }
-        unclosed = null;
-        dueMillis = writer.hasAppender() ? clock.millis() + RESUMED_MILLIS : Long.MAX_VALUE;
-        long syncedIndex = segments.segments().newest().start().firstIndex() - 1;
-        sync.segmentBegun(syncedIndex);
-        sync.appended(lastIndex, lastIndex - syncedIndex);
-        if (found.records.endsWithBallot()) {
-            sync.syncRecords(); // the caller may give this vote, which must not be lost then
-        }
-        return true;
-    }
-
-    private void beginFirstSegment() throws JournalException {
-        if (unclosed == null) {
-            syncFound(); // its writer may have been killed between the closing mark and its sync
-        }
-        try {
-            continueInNewSegment();
-        } catch (JournalException e) {
-            // On a full disk the node still serves reads. The first append begins the segment.
-            if (e.reason() != Reason.FULL || segments.segments().isEmpty()) {
-                throw e;
-            }
-            syncFound(); // without space for the mark
-        }
-    }
-
-    /** The entries of the last segment of the previous run count as synced. */
-    private void syncFound() throws JournalException {
-        SegmentTable table = segments.segments();
-        try {
-            if (!table.isEmpty()) {
-                DurableFiles.sync(JournalDirectory.storedFile(table.newest().file()));
-            }
-        } catch (IOException e) {
-            throw IoErrors.notWritten(
-                    "cannot prepare the journal " + config.directory(), config.directory(), e);
-        }
     }
 
     /** Frees the space that a journal sets aside, if the disk has little. */
@@ -289,7 +220,7 @@ public final class ChronicleJournal implements Journal {
 
     /** Identity of this journal, chosen when it was created. */
     public UUID id() {
-        return id;
+        return lifecycle.journalId();
     }
 
     @Override
@@ -457,9 +388,7 @@ public final class ChronicleJournal implements Journal {
         for (int retries = 0; ; retries++) {
             try {
                 prepare();
-                // A segment that has reached its size may wait for a quick disk until twice that.
-                long size = config.segmentBytes();
-                return writer.append(encoder, count, writer.position() < size ? size : 2 * size);
+                return writer.append(encoder, count, lifecycle.positionLimit());
             } catch (JournalException e) {
                 if (e.reason() != Reason.FULL || isSuspended || retries == FULL_DISK_RETRIES) {
                     throw e;
@@ -478,10 +407,10 @@ public final class ChronicleJournal implements Journal {
 
     /** Begins a segment if there is none or the newest has reached its age or size. */
     private void prepare() throws JournalException {
-        boolean isUsable = writer.file() != null && !writer.file().isCopied();
-        if (!isUsable || isSegmentDue()) {
+        boolean isUsable = lifecycle.isAppendable();
+        if (!isUsable || lifecycle.isDue()) {
             try {
-                continueInNewSegment();
+                beginSegment(lastIndex + 1, false);
             } catch (JournalException e) {
                 if (!isUsable || writer.file() == null || e.reason() != Reason.FULL) {
                     throw e;
@@ -531,10 +460,7 @@ public final class ChronicleJournal implements Journal {
     public void adaptToSlowDisk() {
         Optional<Boolean> chosen = SegmentWriter.IS_BUSY_IN_TEST;
         avoidStores(STALL, chosen.isPresent() ? chosen::get : new DirtyPages()::areMany);
-        Path file = config.directory().resolve(JournalDirectory.QUEUE).resolve("probe");
-        DiskProbe probe =
-                new DiskProbe(() -> DiskProbe.syncNewFile(file), QUICK_SYNC_MAX, PROBE_VALID);
-        postponeSegmentsUnless(probe::isQuick);
+        lifecycle.postponeOnSlowDisk();
     }
 
     void avoidStores(Duration stall, BooleanSupplier isDiskBusy) {
@@ -542,90 +468,25 @@ public final class ChronicleJournal implements Journal {
     }
 
     void postponeSegmentsUnless(BooleanSupplier isQuick) {
-        isDiskQuick = isQuick;
+        lifecycle.postponeUnless(isQuick);
     }
 
-    private boolean isSegmentDue() {
-        if (isSegmentEnded) {
-            return true;
-        }
-        long now = clock.millis();
-        long age = now - segments.segments().newest().start().timeMillis();
-        boolean hasReachedLimit =
-                writer.position() >= config.segmentBytes()
-                        || age >= config.segmentMillis()
-                        || now >= dueMillis
-                        || age <= -CLOCK_ERROR_MILLIS_MAX;
-        return hasReachedLimit && (isOverdue(now) || isDiskQuick.getAsBoolean());
-    }
-
-    /** A segment waits for a slow disk, but may not take twice its size, or half its time more. */
-    private boolean isOverdue(long nowMillis) {
-        if (postponedMillis.isEmpty()) {
-            postponedMillis = OptionalLong.of(nowMillis);
-        }
-        return writer.position() / 2 >= config.segmentBytes()
-                || Math.abs(nowMillis - postponedMillis.getAsLong()) >= config.segmentMillis() / 2;
-    }
-
-    private void continueInNewSegment() throws JournalException {
-        beginSegment(lastIndex + 1, false);
-    }
-
-    /** Begins a segment at {@code firstIndex}; a restart voids all earlier ones. */
     private void beginSegment(long firstIndex, boolean isRestart) throws JournalException {
         placeCheck.run();
         awaitFiles();
-        closeFound();
-        Segment segment = nextSegment(firstIndex, isRestart);
-        int length = codec.encodeStart(segment.start(), frame);
-        SegmentFile file = writer.create(segment.file(), length);
-        postponedMillis = OptionalLong.empty();
-        dueMillis = Long.MAX_VALUE;
-        isSegmentEnded = false; // not before: on a full disk the present segment goes on
-        sync.exclusively(
+        Beginning beginning = beginningAt(firstIndex, isRestart);
+        lifecycle.begin(
+                beginning,
                 () -> {
-                    try {
-                        writer.begin(file, segment.cycle(), length);
-                        Files.deleteIfExists(config.directory().resolve(JournalDirectory.REPAIRED));
-                    } catch (JournalException fullOrFailed) {
-                        isSegmentEnded = true; // it is still due
-                        throw fullOrFailed;
-                    } catch (Exception | InternalError e) {
-                        throw writer.fail("beginning " + segment.file(), e);
-                    }
-                    lastIndex = firstIndex - 1; // before any reader can see the segment
-                    committedIndex = segment.start().committedIndex();
-                    segments.add(segment);
-                    sync.segmentBegun(lastIndex);
-                    return null;
+                    lastIndex = firstIndex - 1;
+                    committedIndex = beginning.committedIndex();
                 });
         segmentListener.run();
     }
 
-    private Segment nextSegment(long firstIndex, boolean isRestart) {
-        SegmentTable table = segments.segments();
-        long now = clock.millis();
-        int cycle = JournalDirectory.cycleOf(now);
-        long number = 1;
-        if (!table.isEmpty()) {
-            cycle = Math.max(cycle, table.newest().cycle() + 1);
-            number = table.newest().start().number() + 1;
-        }
-        SegmentStart start =
-                new SegmentStart(
-                        id,
-                        number,
-                        firstIndex,
-                        isRestart,
-                        writer.position() > 0
-                                ? JournalDirectory.closedBytes(writer.position())
-                                : foundBytes,
-                        now,
-                        ballot,
-                        isRestart ? firstIndex - 1 : committedIndex,
-                        boot);
-        return new Segment(JournalDirectory.fileOf(config.directory(), cycle), cycle, start);
+    private Beginning beginningAt(long firstIndex, boolean isRestart) {
+        return new Beginning(
+                firstIndex, isRestart, ballot, isRestart ? firstIndex - 1 : committedIndex, boot);
     }
 
     @Override
@@ -749,12 +610,12 @@ public final class ChronicleJournal implements Journal {
 
     /** Makes the next append begin a new segment, so that the present one can be rewritten. */
     public void endSegment() {
-        isSegmentEnded = true;
+        lifecycle.requestEnd();
     }
 
     /** Whether {@link #endSegment} waits for an append. */
     public boolean isSegmentEnding() {
-        return isSegmentEnded;
+        return lifecycle.isEndRequested();
     }
 
     // --- deleted files --------------------------------------------------------------------------
@@ -862,7 +723,7 @@ public final class ChronicleJournal implements Journal {
             if (endsWithBallot) {
                 saveCommitted(committedIndex); // shows the successor that the ballot is synced
             }
-            if (!writer.isDiskBusy() && sync.isQuickerThan(QUICK_SYNC_MAX)) {
+            if (!writer.isDiskBusy() && sync.isQuickerThan(SegmentLifecycle.QUICK_SYNC_MAX)) {
                 sync.sync(lastIndex);
             }
         }

@@ -12,9 +12,10 @@
  * and reading are handled here.
  *
  * <p>{@code ChronicleJournal} is the writer's side: {@code SegmentWriter} appends to the newest
- * segment, {@code GroupSync} decides when it is synced, and {@code SegmentStore} keeps, compresses
- * and deletes the older ones. {@code ReadOnlyJournal} is what other processes see. {@code
- * SegmentReader} reads the entries for both, with plain reads, and follows the writer. {@code
- * JournalScan} finds damage, and {@code Repair} keeps the good part.
+ * segment, {@code GroupSync} decides when it is synced, {@code SegmentLifecycle} ends it and begins
+ * the next, and {@code SegmentStore} keeps, compresses and deletes the older ones. {@code
+ * ReadOnlyJournal} is what other processes see. {@code SegmentReader} reads the entries for both,
+ * with plain reads, and follows the writer. {@code JournalScan} finds damage, and {@code Repair}
+ * keeps the good part.
  */
 package org.jpmxcfs.log.chronicle;
