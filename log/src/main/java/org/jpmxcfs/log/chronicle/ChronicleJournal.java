@@ -123,8 +123,9 @@ public final class ChronicleJournal implements Journal {
 
     /**
      * As {@link #open}, but continues the newest segment if its writer was killed or has
-     * {@linkplain #leave left} since the machine's boot. That needs no sync, whereas a new segment
-     * needs three. The directory must be as that writer left it, and not an older copy.
+     * {@linkplain #leave left} since the machine's boot, and had met no disk error. That needs no
+     * sync, whereas a new segment needs three. The directory must be as that writer left it, and
+     * not an older copy.
      */
     public static ChronicleJournal resume(JournalConfig config, InstantSource clock)
             throws JournalException {

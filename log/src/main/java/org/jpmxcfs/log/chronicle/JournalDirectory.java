@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -46,6 +47,9 @@ final class JournalDirectory {
 
     /** Marks that a repair has removed entries; deleted once a segment records that. */
     static final String REPAIRED = ".repaired";
+
+    /** Marks that a writer has met a disk error; deleted once the newest segment is replaced. */
+    static final String FAILED = ".failed";
 
     static final String COMPRESSING = ".packing";
 
@@ -263,6 +267,20 @@ final class JournalDirectory {
         } catch (IOException e) {
             throw IoErrors.notWritten(
                     "cannot create the journal directory " + directory, directory, e);
+        }
+    }
+
+    /**
+     * Creates the mark {@link #FAILED}, and returns whether it exists. It needs no sync, as it is
+     * about the kernel's cache, which a power failure empties too.
+     */
+    static boolean markFailed(Path directory) {
+        try {
+            open(directory.resolve(FAILED), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                    .close();
+            return true;
+        } catch (IOException readOnlyOrFull) {
+            return false;
         }
     }
 

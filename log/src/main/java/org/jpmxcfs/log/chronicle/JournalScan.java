@@ -43,6 +43,9 @@ final class JournalScan {
     /** How the segment ends that was scanned last: the damaged one, or the newest. */
     SegmentScan.Found newest;
 
+    /** Whether the last writer has left the mark {@link JournalDirectory#FAILED}. */
+    final boolean hasWriterFailed;
+
     private final boolean repaired;
     final SegmentStarts starts;
 
@@ -53,6 +56,7 @@ final class JournalScan {
         this.files = JournalDirectory.list(directory);
         this.starts = SegmentStarts.in(directory);
         this.repaired = Files.exists(directory.resolve(JournalDirectory.REPAIRED));
+        this.hasWriterFailed = Files.exists(directory.resolve(JournalDirectory.FAILED));
     }
 
     static JournalScan of(JournalConfig config) throws JournalException {
@@ -80,10 +84,11 @@ final class JournalScan {
 
     /**
      * Whether the newest segment is as a running writer of this version and this boot would have
-     * it. The kernel then still has all that was written, synced or not.
+     * it. The kernel then still has all that was written, and a sync puts it on the disk.
      */
     boolean isResumable() {
         return newest != null
+                && !hasWriterFailed
                 && newest.end() != SegmentScan.End.CLOSED
                 && unfinished == null
                 && !records.isStopped()

@@ -71,7 +71,10 @@ final class Repair {
             throws IOException {
         Path damaged = files.get(0);
         Path directory = damaged.toAbsolutePath().getParent();
-        Path rebuilt = goodBytes == 0 ? null : rebuild(damaged, goodBytes);
+        Path rebuilt = goodBytes == 0 ? null : damaged.resolveSibling(JournalDirectory.COPYING);
+        if (rebuilt != null) {
+            copyClosed(damaged, goodBytes, rebuilt);
+        }
         if (rebuilt == null || !afterPowerCut) { // that one shows by itself
             mark(directory);
         }
@@ -113,22 +116,22 @@ final class Repair {
         return kept;
     }
 
-    /** Copies the good part of the damaged segment. */
-    private static Path rebuild(Path damaged, long end) throws IOException {
-        Path copy = damaged.resolveSibling(JournalDirectory.COPYING);
+    /** Copies a segment up to {@code end}, closes the copy there, and syncs it. */
+    static void copyClosed(Path segment, long end, Path copy) throws IOException {
         Files.deleteIfExists(copy);
-        try (SegmentBytes source = SegmentBytes.open(damaged);
+        try (SegmentBytes source = SegmentBytes.open(segment);
                 FileChannel target =
                         JournalDirectory.open(
                                 copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
             for (long at = 0; at < end; at += part.limit()) {
-                source.read(part.clear().limit((int) Math.min(PART_BYTES, end - at)), at);
+                if (source.read(part.clear().limit((int) Math.min(PART_BYTES, end - at)), at) < 0) {
+                    break; // the file may lack the padding of its last record
+                }
                 target.write(part.flip(), at);
             }
         }
         SegmentFile.close(copy, end);
-        return copy;
     }
 
     /**

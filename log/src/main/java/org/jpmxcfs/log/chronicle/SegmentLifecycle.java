@@ -23,6 +23,10 @@ import org.jpmxcfs.log.util.DiskProbe;
  * segment is the newest one of the previous writer: it is either resumed, and thus open again, or
  * closed before the next segment begins. On a full disk, no segment may be open.
  *
+ * <p>After a disk error, the found segment is replaced by a copy. The kernel keeps a page that it
+ * could not write in its cache, but marks it clean: reads show records that the disk lacks, and no
+ * sync writes them. A power failure would leave a hole there, and cost all later entries.
+ *
  * <p>Only the thread that appends may use this class, except where a method says otherwise.
  *
  * <p>These invariants hold:
@@ -56,6 +60,7 @@ final class SegmentLifecycle {
     private final RecordCodec codec = new RecordCodec();
     private final long foundBytes; // size of the found segment, with its closing mark
     private Path unclosed; // that segment while it is neither resumed nor closed; otherwise null
+    private boolean mustCopyFound; // its writer has failed, and no copy has replaced it yet
     private volatile BooleanSupplier isDiskQuick = () -> true;
     private OptionalLong postponedMillis = OptionalLong.empty(); // since when a segment is due
     private long dueMillis = Long.MAX_VALUE; // when a resumed segment ends, if before its limits
@@ -85,6 +90,7 @@ final class SegmentLifecycle {
         this.segments = segments;
         this.foundBytes =
                 found.newest == null ? 0 : JournalDirectory.closedBytes(found.newest.offset());
+        this.mustCopyFound = found.hasWriterFailed;
         if (found.newest != null && found.newest.end() != SegmentScan.End.CLOSED) {
             unclosed = table.newest().file();
         }
@@ -143,8 +149,7 @@ final class SegmentLifecycle {
                 DurableFiles.sync(JournalDirectory.storedFile(table.newest().file()));
             }
         } catch (IOException e) {
-            throw IoErrors.notWritten(
-                    "cannot prepare the journal " + config.directory(), config.directory(), e);
+            throw notSynced("cannot prepare the journal " + config.directory(), e);
         }
     }
 
@@ -156,7 +161,54 @@ final class SegmentLifecycle {
             }
             unclosed = null;
         } catch (IOException e) {
-            throw IoErrors.notWritten("cannot close " + unclosed, config.directory(), e);
+            throw notSynced("cannot close " + unclosed, e);
+        }
+    }
+
+    private JournalException notSynced(String what, IOException cause) {
+        if (!SystemError.isDiskFull(cause)) {
+            JournalDirectory.markFailed(config.directory());
+        }
+        return IoErrors.notWritten(what, config.directory(), cause);
+    }
+
+    /**
+     * Replaces the found segment, if any, by a closed copy. The mark stays until that is synced.
+     */
+    private void copyFound() throws JournalException {
+        SegmentTable table = segments.segments();
+        try {
+            if (!table.isEmpty() && Files.exists(table.newest().file())) {
+                replaceByCopy(table.newest());
+            }
+            Files.deleteIfExists(config.directory().resolve(JournalDirectory.FAILED));
+        } catch (IOException e) {
+            throw IoErrors.notWritten(
+                    "cannot copy the newest segment of %s after a disk error"
+                            .formatted(config.directory()),
+                    config.directory(),
+                    e);
+        }
+        mustCopyFound = false;
+        unclosed = null;
+    }
+
+    /** Writing in place would not do: the file system may count those blocks as never written. */
+    private void replaceByCopy(Segment found) throws IOException {
+        Path queue = config.directory().resolve(JournalDirectory.QUEUE);
+        Path copy = queue.resolve(JournalDirectory.COPYING);
+        long end = foundBytes - JournalDirectory.CLOSE_MARK_BYTES;
+        JournalDirectory.createDirectory(queue);
+        try {
+            Repair.copyClosed(found.file(), end, copy);
+            // The kernel may have evicted such a page since the scan.
+            SegmentScan.Found copied = SegmentScan.walk(copy, (offset, record) -> true);
+            if (copied.end() != SegmentScan.End.CLOSED || copied.offset() != end) {
+                throw new IOException("records that the disk has not written are lost");
+            }
+            DurableFiles.move(copy, found.file());
+        } finally {
+            Files.deleteIfExists(copy); // it may have filled the disk
         }
     }
 
@@ -228,6 +280,9 @@ final class SegmentLifecycle {
      * @param begun runs once the segment is on stable storage, before any reader can see it
      */
     void begin(Beginning beginning, Runnable begun) throws JournalException {
+        if (mustCopyFound) {
+            copyFound();
+        }
         closeFound();
         Segment segment = nextSegment(beginning);
         int length = codec.encodeStart(segment.start(), writer.frame);

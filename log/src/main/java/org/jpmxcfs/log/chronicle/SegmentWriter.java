@@ -129,7 +129,7 @@ final class SegmentWriter {
 
     // --- failures -------------------------------------------------------------------------------
 
-    /** Records a failure permanently, and returns the exception to throw. */
+    /** Records a failure, also for the next writer, and returns the exception to throw. */
     JournalException fail(String doing, Throwable cause) {
         String reason = cause instanceof IOException e ? FailureText.of(e) : cause.toString();
         synchronized (this) {
@@ -137,6 +137,9 @@ final class SegmentWriter {
                 failure =
                         "the journal %s failed while %s: %s; no further changes are accepted: check the disk and restart"
                                 .formatted(directory, doing, reason);
+                if (!JournalDirectory.markFailed(directory)) {
+                    failure += " the machine"; // the next writer would trust the kernel's cache
+                }
                 LOG.error(failure, cause);
             }
         }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.log.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import org.jpmxcfs.log.Ballot;
+import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.Prerequisites;
@@ -66,6 +68,34 @@ class FullDiskTest {
             }
         }
         try (ChronicleJournal journal = open()) {
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldServeReadsUntilThereIsSpaceToCopyTheSegmentOfAFailedWriter() throws Exception {
+        // given
+        List<Entry> entries = new ArrayList<>();
+        Path directory;
+        try (ChronicleJournal journal = open()) {
+            directory = journal.config().directory();
+            for (int i = 0; i < 30; i++) {
+                entries.addAll(Samples.appendFile(journal, 100_000));
+            }
+        }
+        JournalDirectory.markFailed(directory);
+        FileIdentity failed = FileIdentity.of(JournalDirectory.list(directory).get(0));
+        fill(disk.resolve("ballast"));
+
+        // when
+        try (ChronicleJournal journal = open()) {
+            // then
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+            assertFull(() -> Samples.append(journal, 1));
+            assertTrue(failed.isInPlace());
+            Files.delete(disk.resolve("ballast"));
+            entries.addAll(Samples.append(journal, 3));
+            assertFalse(failed.isInPlace());
             assertEquals(entries, Samples.readAll(journal.reader(1)));
         }
     }

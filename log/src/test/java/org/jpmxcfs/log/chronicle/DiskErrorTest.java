@@ -1,0 +1,134 @@
+package org.jpmxcfs.log.chronicle;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.util.FileTree;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The next writer after a failure. It must not rely on the file that the failed one wrote. */
+class DiskErrorTest {
+    @TempDir private Path temp;
+    private final ManualClock clock = new ManualClock();
+    private List<Entry> entries;
+
+    /** Leaves what a kill after the failure would leave, and what a stop does. */
+    @BeforeEach
+    void fail() throws IOException {
+        JournalConfig config = config("stopped");
+        ChronicleJournal journal = ChronicleJournal.open(config, clock);
+        entries = Samples.append(journal, 20);
+        Path next = JournalDirectory.fileOf(config.directory(), cycle(config) + 1);
+        Path obstacle = obstruct(config, next.getFileName().toString());
+        assertThrows(JournalException.class, () -> journal.truncateFrom(20));
+        FileTree.delete(obstacle);
+        FileTree.copy(config.directory(), config("killed").directory());
+        assertThrows(JournalException.class, journal::close);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"killed", "stopped"})
+    void shouldReplaceTheSegmentByASyncedCopy(String name) throws IOException {
+        JournalConfig config = config(name);
+        FileIdentity failed = FileIdentity.of(oldest(config));
+
+        try (ChronicleJournal journal = ChronicleJournal.resume(config, clock)) {
+            assertFalse(failed.isInPlace());
+            assertEquals(20, journal.syncedIndex());
+            entries.addAll(Samples.append(journal, 5));
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+        assertEquals(Optional.empty(), ChronicleJournal.summarize(config).damage());
+    }
+
+    @Test
+    void shouldReplaceASegmentThatLooksClosed() throws IOException {
+        JournalConfig config = config("stopped");
+        SegmentFile.close(
+                oldest(config), SegmentScan.walk(oldest(config), (at, any) -> true).offset());
+        FileIdentity failed = FileIdentity.of(oldest(config));
+
+        try (ChronicleJournal journal = ChronicleJournal.open(config, clock)) {
+            assertFalse(failed.isInPlace());
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldCopyAtTheNextStartIfOneCouldNot() throws IOException {
+        // given
+        JournalConfig config = config("killed");
+        FileIdentity failed = FileIdentity.of(oldest(config));
+        Path obstacle = obstruct(config, JournalDirectory.COPYING);
+        assertThrows(JournalException.class, () -> ChronicleJournal.resume(config, clock));
+        assertTrue(failed.isInPlace());
+        FileTree.delete(obstacle);
+
+        // when
+        try (ChronicleJournal journal = ChronicleJournal.resume(config, clock)) {
+            // then
+            assertFalse(failed.isInPlace());
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldResumeWithoutASyncOnceTheCopyIsMade() throws IOException {
+        JournalConfig later = config("later");
+        try (ChronicleJournal journal = ChronicleJournal.resume(config("killed"), clock)) {
+            Samples.append(journal, 5);
+            FileTree.copy(journal.config().directory(), later.directory());
+        }
+
+        try (ChronicleJournal journal = ChronicleJournal.resume(later, clock)) {
+            assertEquals(2, journal.stat().segments().size());
+        }
+    }
+
+    @Test
+    void shouldLetAReaderOfTheReplacedFileFollow() throws IOException {
+        JournalConfig config = config("killed");
+        try (ReadOnlyJournal other = ReadOnlyJournal.open(config.directory());
+                JournalReader reader = other.reader(1)) {
+            assertEquals(entries, Samples.readNext(reader, 20));
+
+            try (ChronicleJournal journal = ChronicleJournal.resume(config, clock)) {
+                assertEquals(Samples.append(journal, 5), Samples.readNext(reader, 5));
+            }
+        }
+    }
+
+    /** Puts a directory that is not empty where the writer creates a file. */
+    private static Path obstruct(JournalConfig config, String name) throws IOException {
+        Path obstacle = config.directory().resolve(JournalDirectory.QUEUE).resolve(name);
+        Files.createDirectories(obstacle.resolve("inside"));
+        return obstacle;
+    }
+
+    private static int cycle(JournalConfig config) throws IOException {
+        return JournalDirectory.cycleOf(oldest(config));
+    }
+
+    private static Path oldest(JournalConfig config) throws IOException {
+        return JournalDirectory.list(config.directory()).get(0);
+    }
+
+    private JournalConfig config(String name) {
+        return JournalConfig.of(temp.resolve(name), "boot-1");
+    }
+}
