@@ -207,6 +207,18 @@ record DataVerdict(
         return cut.filter(gap -> judge(gap, facts) == JournalVerdict.UNSYNCED_END).isPresent();
     }
 
+    /** The number of intact entries that a cut of the unsynced end discards. */
+    long intactUnsyncedCount() {
+        if (!isCutUnsynced()) {
+            return 0;
+        }
+        long end = journalEnd();
+        return facts.journal().readable().stream()
+                .filter(range -> range.last() > end)
+                .mapToLong(range -> range.last() - Math.max(range.first() - 1, end))
+                .sum();
+    }
+
     /** Whether the journal stays in use, after its repair. */
     boolean keepsJournal() {
         return action != Action.BEGIN_JOURNAL && action != Action.REJOIN && action != Action.REFUSE;

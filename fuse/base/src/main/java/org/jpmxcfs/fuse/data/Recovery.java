@@ -16,6 +16,7 @@ import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.chronicle.SystemError;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -340,6 +341,13 @@ public final class Recovery {
         JournalRepair repair = new JournalRepair(data, examination, clock.instant());
         boolean isNeeded = repair.isNeeded();
         List<Path> kept = isNeeded ? repair.run(marks) : List.of();
+        if (verdict.intactUnsyncedCount() > 0) {
+            LOG.warn(
+                    "{}: when the power failed, the disk had not written the record after entry {}, so this start discards {} behind it",
+                    data.journal(),
+                    verdict.journalEnd(),
+                    Plural.of(verdict.intactUnsyncedCount(), "intact entry"));
+        }
         if (verdict.isCutUnsynced() && report.repairs().size() == 1 && report.openGap().isEmpty()) {
             LOG.info(
                     "{}: after a power failure, the journal continues after entry {}; later entries had not been synced to disk and are discarded; the original files are backed up as {}",

@@ -27,8 +27,10 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -322,6 +324,31 @@ class DamageMatrixTest {
     }
 
     // --- cases ----------------------------------------------------------------------------------
+
+    @Test
+    void shouldSayHowManyIntactEntriesAPowerCutHasLeftBehindAHole() throws Exception {
+        List<String> warnings = warningsAfterPowerCut("hole", flipEntry(-4, 40));
+
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.get(0).contains("discards 3 intact entries"), warnings::toString);
+        assertFalse(warnings.get(0).contains("damage"), warnings::toString);
+    }
+
+    @Test
+    void shouldNotWarnIfAPowerCutHasHitOnlyTheLastEntry() throws Exception {
+        assertEquals(List.of(), warningsAfterPowerCut("end", flipEntry(-1, 40)));
+    }
+
+    private static List<String> warningsAfterPowerCut(String name, Harm harm) throws Exception {
+        Path dir = temp.resolve(name);
+        FileTree.copy(Origin.BEHIND.dir(), dir);
+        harm.to(dir);
+        try (Logged logged = Logged.by(Recovery.class);
+                StoredNode node = StoredNode.open(dir, "boot-2")) {
+            assertEquals(List.of(), node.repairs);
+            return logged.warnings();
+        }
+    }
 
     private static Case starts(String name, Origin origin, int repairs, Harm harm) {
         return new Case(name, origin, "boot-1", harm, new Verdict(repairs, null));
