@@ -707,10 +707,11 @@ public final class ChronicleJournal implements Journal {
     // --- closing --------------------------------------------------------------------------------
 
     /**
-     * Ends the syncs in the background, and waits for any sync that is under way. Call it shortly
-     * before {@link #leave}.
+     * Ends the syncs in the background and the probes of the disk, and waits for any sync that is
+     * under way. Call it shortly before {@link #leave}.
      */
     public void stopSyncing() {
+        lifecycle.stopProbing();
         sync.stop();
     }
 

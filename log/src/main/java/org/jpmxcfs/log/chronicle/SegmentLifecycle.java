@@ -57,6 +57,7 @@ final class SegmentLifecycle {
     private final SegmentWriter writer;
     private final GroupSync sync;
     private final SegmentStore segments;
+    private final DiskProbe probe;
     private final RecordCodec codec = new RecordCodec();
     private final long foundBytes; // size of the found segment, with its closing mark
     private Path unclosed; // that segment while it is neither resumed nor closed; otherwise null
@@ -88,6 +89,9 @@ final class SegmentLifecycle {
         this.writer = writer;
         this.sync = sync;
         this.segments = segments;
+        Path probed = config.directory().resolve(JournalDirectory.QUEUE).resolve("probe");
+        this.probe =
+                new DiskProbe(() -> DiskProbe.syncNewFile(probed), QUICK_SYNC_MAX, PROBE_VALID);
         this.foundBytes =
                 found.newest == null ? 0 : JournalDirectory.closedBytes(found.newest.offset());
         this.mustCopyFound = found.hasWriterFailed;
@@ -216,10 +220,12 @@ final class SegmentLifecycle {
 
     /** Lets a segment exceed its age and size while syncs are slow. Any thread may call it. */
     void postponeOnSlowDisk() {
-        Path file = config.directory().resolve(JournalDirectory.QUEUE).resolve("probe");
-        DiskProbe probe =
-                new DiskProbe(() -> DiskProbe.syncNewFile(file), QUICK_SYNC_MAX, PROBE_VALID);
         postponeUnless(probe::isQuick);
+    }
+
+    /** Waits for a running probe of the disk, which counts as slow from now on. Any thread. */
+    void stopProbing() {
+        probe.stop();
     }
 
     void postponeUnless(BooleanSupplier isQuick) {

@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
  * that needs syncs and can be postponed asks this probe first.
  *
  * <p>Each trial sync runs on a new thread, and at most one runs at a time. While a slow one is
- * still running, the disk counts as slow and no further trial begins. Only one thread at a time may
- * call {@link #isQuick}.
+ * still running, the disk counts as slow and no further trial begins. Any thread may call it.
  */
 public final class DiskProbe {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
@@ -30,6 +29,7 @@ public final class DiskProbe {
 
     private long validUntilNanos = System.nanoTime();
     private boolean isQuick;
+    private boolean isStopped;
 
     /**
      * A probe that has not run yet.
@@ -63,12 +63,29 @@ public final class DiskProbe {
      * Whether the newest trial sync was quick. If that result has expired, this starts another
      * trial and waits for it, but no longer than a quick sync may take.
      */
-    public boolean isQuick() {
+    public synchronized boolean isQuick() {
+        if (isStopped) {
+            return false;
+        }
         if (ended.getCount() == 0 && System.nanoTime() - validUntilNanos >= 0) {
             isQuick = probe();
             validUntilNanos = System.nanoTime() + validNanos;
         }
         return isQuick;
+    }
+
+    /** Lets the disk count as slow from now on, and waits until a running trial has ended. */
+    public void stop() {
+        CountDownLatch last;
+        synchronized (this) {
+            isStopped = true;
+            last = ended;
+        }
+        try {
+            last.await(); // without the monitor, so that no caller of isQuick waits for the disk
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private boolean probe() {

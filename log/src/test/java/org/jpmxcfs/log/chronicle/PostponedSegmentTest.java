@@ -44,6 +44,16 @@ class PostponedSegmentTest {
     }
 
     @Test
+    void shouldBeginNoSegmentOnceItHasStoppedSyncing() throws JournalException {
+        journal.adaptToSlowDisk();
+        clock.advance(SEGMENT_MILLIS);
+
+        journal.stopSyncing();
+
+        assertEquals(1, segmentsAfterAppend());
+    }
+
+    @Test
     void shouldPostponeEachSegmentByHalfItsTimeAtMost() throws JournalException {
         for (int count = 1; count <= 2; count++) {
             clock.advance(SEGMENT_MILLIS);

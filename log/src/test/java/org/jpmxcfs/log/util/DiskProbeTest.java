@@ -51,6 +51,34 @@ class DiskProbeTest {
     }
 
     @Test
+    void shouldWaitForItsSyncAtAStopAndBeginNoOther() throws InterruptedException {
+        // given
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        Runnable sync =
+                () -> {
+                    syncCount.incrementAndGet();
+                    disk.join();
+                };
+        DiskProbe probe = new DiskProbe(sync, Duration.ofMillis(20), Duration.ZERO);
+        assertFalse(probe.isQuick());
+
+        // when
+        Thread stop = new Thread(probe::stop);
+        stop.start();
+
+        // then
+        assertTrue(
+                Polling.await(
+                        LONG, () -> !stop.isAlive() || stop.getState() == Thread.State.WAITING));
+        assertTrue(stop.isAlive());
+        assertFalse(probe.isQuick());
+        disk.complete(null);
+        stop.join();
+        assertFalse(probe.isQuick());
+        assertEquals(1, syncCount.get());
+    }
+
+    @Test
     void shouldLeaveNoFileAlsoAfterACrashHasLeftOne(@TempDir Path directory) throws IOException {
         Path file = Files.createFile(directory.resolve("probe"));
 

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
@@ -53,6 +55,8 @@ public final class LogLosses {
 
     private boolean isGapDue;
     private volatile boolean isFileWanted;
+    private final Lock storing = new ReentrantLock(); // held while the file is changed
+    private boolean isSyncWanted = true; // guarded by storing
 
     /**
      * Begins with a loss if the last process has left the file.
@@ -117,17 +121,35 @@ public final class LogLosses {
     }
 
     private void store() {
+        storing.lock();
         try {
-            if (isFileWanted) {
+            if (!isFileWanted) {
+                Files.deleteIfExists(file);
+            } else if (isSyncWanted) {
                 DurableFiles.replace(file, new byte[0]);
             } else {
-                Files.deleteIfExists(file);
+                Files.write(file, new byte[0]);
             }
         } catch (IOException e) {
             LOG.warn(
                     "{} cannot be updated, so a restart may misjudge a gap in the cluster log",
                     file,
                     e);
+        } finally {
+            storing.unlock();
+        }
+    }
+
+    /**
+     * Waits for a running sync of the file, and creates the file without one from now on. For a
+     * restart within one boot, since a process cannot end during a sync.
+     */
+    public void stopSyncing() {
+        storing.lock();
+        try {
+            isSyncWanted = false;
+        } finally {
+            storing.unlock();
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +60,19 @@ class LogLossesTest {
         }
 
         assertEquals(List.of(GAP), sequencer.submitted());
+    }
+
+    @Test
+    void aLineThatIsLostDuringAHandoverIsAGapWithoutASyncedFile() throws IOException {
+        Files.createDirectory(directory.resolve("note.new")); // a synced file would begin there
+        LogLosses losses = losses();
+        losses.stopSyncing();
+
+        losses.dropped(1, LINE);
+        awaitNote(true);
+        losses.close();
+
+        assertEquals(Optional.of(GAP), losses().dueGap());
     }
 
     @Test

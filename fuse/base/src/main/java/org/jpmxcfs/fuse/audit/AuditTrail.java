@@ -477,7 +477,12 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     /** Prepares a restart without {@link #close}. The next daemon continues the chain. */
     public void leave() {
-        task.stop();
+        Node served = node;
+        if (served != null && served.relay().isPresent()) {
+            task.stop(); // it may wait for a frozen pmxcfs, and no client waits for an observer
+        } else {
+            task.stopWithoutLimit(); // the process could not end during its sync
+        }
         KnownHashes present = known;
         try {
             if (present != null && !present.all().isEmpty()) {

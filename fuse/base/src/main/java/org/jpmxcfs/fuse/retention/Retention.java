@@ -478,6 +478,11 @@ public final class Retention implements AutoCloseable {
         return isBlocked ? readerProcess().map(Retention::remedy).orElse("") : "";
     }
 
+    /** Unlike {@link #close}, waits for the thread however long its present sync takes. */
+    public void leave() {
+        task.stopWithoutLimit();
+    }
+
     @Override
     public void close() {
         task.close();

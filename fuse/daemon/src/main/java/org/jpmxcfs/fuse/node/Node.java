@@ -160,7 +160,8 @@ public final class Node extends NodePart implements Mounted {
     /** Waits for the syncs of an election and of the background while clients are still served. */
     private void prepareRestart(NodeStorage storage) {
         if (isRestart) {
-            engine.ordering().prepareLeave();
+            ServiceNotice.extendTimeout("serving until the disk has finished", SYNCS_WITHIN);
+            engine.prepareLeave();
             storage.prepareLeave();
         }
     }

@@ -82,6 +82,7 @@ final class NodeEngine extends NodePart
     private final Optional<AuditTrail.Relay> relay;
     private final ReplaceableSequencer sequencer;
     private final Optional<NodeMetrics> metrics;
+    private final LogLosses losses;
     private final LogOutbox outbox;
     private final BackgroundTask clusterId =
             new BackgroundTask(
@@ -125,7 +126,8 @@ final class NodeEngine extends NodePart
                                         storage.materializer()))
                         : Optional.empty();
         metrics.ifPresent(counted -> sequencer.onSubmit(counted::count));
-        outbox = started(new LogOutbox(sequencer, logLosses()));
+        losses = logLosses();
+        outbox = started(new LogOutbox(sequencer, losses));
     }
 
     /** The daemon's own lines do not count: each start without quorum has one that waits. */
@@ -227,6 +229,12 @@ final class NodeEngine extends NodePart
                                                 + " 'ADDRESS {}' to /etc/hosts",
                                         nodeName(),
                                         nodeName()));
+    }
+
+    /** Does what needs syncs before {@link #leave}, while clients are still served. */
+    void prepareLeave() {
+        ordering.prepareLeave();
+        losses.stopSyncing();
     }
 
     /** Stops as {@link #close} does, for a process that then ends as if it were killed. */

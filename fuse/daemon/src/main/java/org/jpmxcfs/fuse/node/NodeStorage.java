@@ -337,6 +337,7 @@ final class NodeStorage extends NodePart {
     void prepareLeave() {
         materializer.stopFlushing();
         audit.leave();
+        retention.leave();
         journal.stopSyncing();
     }
 
