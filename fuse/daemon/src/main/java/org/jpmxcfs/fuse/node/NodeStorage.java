@@ -333,12 +333,17 @@ final class NodeStorage extends NodePart {
         tree().listeners().add(audit.start(node));
     }
 
-    /** Ends the syncs in the background, since a process cannot end during one. */
+    /**
+     * Ends the syncs in the background, since a process cannot end during one, and reads what the
+     * next daemon needs.
+     */
     void prepareLeave() {
         materializer.stopFlushing();
         audit.leave();
         retention.leave();
         journal.stopSyncing();
+        // Last, because a backup soon evicts them again.
+        StartFiles.readIntoCache(config.data(), config.machine().stateDir());
     }
 
     /** Prepares the end of the process without {@link #close}; the next daemon resumes. */

@@ -2,11 +2,13 @@ package org.jpmxcfs.fuse.it.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.UUID;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.LoopDisk;
@@ -20,6 +22,7 @@ class HangingSyncsIT {
     private static final Path SOURCE =
             Checkout.FUSE.resolve("system-tests/src/test/resources/hanging-syncs.c");
     private static final long DISK_BYTES = 320L << 20;
+    private static final FileTime NEVER = FileTime.fromMillis(0);
 
     @Test
     void shouldServeAloneAfterARestartAndAKillAndKeepWhatWasSyncedAtAPowerCut() throws Exception {
@@ -39,9 +42,12 @@ class HangingSyncsIT {
                     "kept",
                     StandardOpenOption.CREATE,
                     StandardOpenOption.SYNC);
+            Path small = Files.writeString(daemon.data("small"), "only a restart reads it");
+            Files.setAttribute(small, "lastAccessTime", NEVER);
 
             // when
             restartAndKill(daemon, daemon::startInForeground);
+            assertNotEquals(NEVER, Files.getAttribute(small, "lastAccessTime"));
             disk.losePower();
             daemon.kill();
             disk.regainPower();
