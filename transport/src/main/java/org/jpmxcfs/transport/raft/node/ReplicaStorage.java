@@ -292,20 +292,22 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
      * @param committedIndex 0 for none
      */
     void flush(long committedIndex) throws IOException {
-        try {
-            for (int done = 0; done < unwritten.size(); ) {
-                List<Entry> rest = unwritten.subList(done, unwritten.size());
-                long lastIndex = journal.lastIndex();
-                write(() -> journal.appendBatch(rest, committedIndex));
-                done += (int) (journal.lastIndex() - lastIndex);
-                rollback.endsAt(journal.lastIndex());
-            }
-        } finally {
-            unwritten.clear();
+        for (int done = 0; done < unwritten.size(); ) {
+            List<Entry> rest = unwritten.subList(done, unwritten.size());
+            long lastIndex = journal.lastIndex();
+            write(() -> journal.appendBatch(rest, committedIndex));
+            done += (int) (journal.lastIndex() - lastIndex);
+            rollback.endsAt(journal.lastIndex());
         }
+        unwritten.clear();
         if (committedIndex > journal.committedIndex()) {
             write(() -> journal.saveCommitted(committedIndex));
         }
+    }
+
+    /** Forgets the appended entries after a failure: the next replica uses this storage too. */
+    void discardUnwritten() {
+        unwritten.clear();
     }
 
     /** Records the outline of the entries from time to time, so that a start need not read them. */

@@ -113,6 +113,7 @@ final class StepWriter {
                 }
                 storage.flush(savedIndex);
             } catch (IOException | RuntimeException | Error e) {
+                storage.discardUnwritten();
                 failure = e;
             }
         }
