@@ -30,7 +30,7 @@ final class DatabaseFiles {
     private static final int BLOCK_BYTES = 4 << 10;
 
     /** Endings of the files beside a database, in the order in which they may go away. */
-    private static final List<String> COMPANIONS = List.of("-shm", "-wal");
+    private static final List<String> COMPANIONS = List.of("-shm", "-wal", "-journal");
 
     private DatabaseFiles() {}
 
@@ -110,6 +110,14 @@ final class DatabaseFiles {
     }
 
     /**
+     * Whether a transaction is under way, or was interrupted, in a database without a write-ahead
+     * log, such as an export.
+     */
+    static boolean hasRollbackJournal(Path file) {
+        return Files.exists(beside(file, "-journal"));
+    }
+
+    /**
      * Whether the log has bytes, all of which SQLite ignores: the log ends before its first frame,
      * or its header is damaged.
      */
@@ -127,7 +135,9 @@ final class DatabaseFiles {
      * opening leaves, is deleted.
      */
     static boolean isAlone(Path file) throws StoreException {
-        if (shape(file) != Shape.DATABASE || beside(file, "-wal").toFile().length() > 0) {
+        if (shape(file) != Shape.DATABASE
+                || beside(file, "-wal").toFile().length() > 0
+                || hasRollbackJournal(file)) {
             return false;
         }
         deleteLog(file);
@@ -181,12 +191,12 @@ final class DatabaseFiles {
     }
 
     /**
-     * Writes what the log beside a database holds into the file, which must not be in use. From
-     * then on the file alone is the whole database, and can be exchanged at one instant. A damaged
-     * one stays as it is.
+     * Writes what the log beside a database holds into the file, which must not be in use, or takes
+     * an interrupted transaction back. From then on the file alone is the whole database, and can
+     * be exchanged at one instant. A damaged one stays as it is.
      */
     static void foldLog(Path file) {
-        if (hasLog(file)) {
+        if (hasLog(file) || hasRollbackJournal(file)) {
             try {
                 SqliteConnections.change(
                         file, connection -> Schema.pragma(connection, "wal_checkpoint(TRUNCATE)"));

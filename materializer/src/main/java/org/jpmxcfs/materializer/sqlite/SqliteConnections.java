@@ -147,9 +147,15 @@ final class SqliteConnections {
         return DatabaseFiles.beside(file, "-shm");
     }
 
-    /** Opens a file that may be in use, for reading. */
+    /**
+     * Opens a file that may be in use, for reading. Beside a rollback journal, the file may hold
+     * half of an interrupted transaction, which only a connection that may write takes back.
+     */
     static Connection anyReader(Path file) throws SQLException {
-        return DatabaseFiles.hasLog(file) ? reader(file) : frozenReader(file);
+        if (DatabaseFiles.hasLog(file)) {
+            return reader(file);
+        }
+        return DatabaseFiles.hasRollbackJournal(file) ? openToWrite(file) : frozenReader(file);
     }
 
     /** Opens a file that no longer changes, without creating any file beside it. */
