@@ -91,16 +91,14 @@ final class RowWriter implements AutoCloseable {
     }
 
     /** Stores all changes and the new state in one transaction. */
-    void commit(Changes changes, DatabasePosition before, DatabasePosition after)
-            throws SQLException {
+    void commit(Changes changes, DatabasePosition after) throws SQLException {
         for (long inode : changes.deleted()) {
             add(DELETE, inode);
             add(DELETE_SUM, inode);
         }
 
-        if (after.treeVersion() != before.treeVersion()) {
-            putRow(rootRow(changes.root()), null);
-        }
+        // Also at the same version: a transfer can change only the root's time or writer.
+        putRow(rootRow(changes.root()), null);
         for (LogLine line : changes.logLines()) {
             put(line);
         }

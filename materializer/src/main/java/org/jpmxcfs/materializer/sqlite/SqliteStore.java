@@ -194,7 +194,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                 () -> {
                     WalSpaceCheck.requireForCommit(file, changes.bytes());
                     isCheckpointed = false;
-                    writer().commit(changes, state, next);
+                    writer().commit(changes, next);
                     state = next;
                 });
     }

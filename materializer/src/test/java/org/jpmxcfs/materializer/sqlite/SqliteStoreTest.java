@@ -21,9 +21,13 @@ import java.util.UUID;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.tree.Changes;
+import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.TreeDifference;
+import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +88,27 @@ class SqliteStoreTest {
                 rows);
         assertEquals("ok", Sqlite3Tool.run(file(), "pragma integrity_check"));
         assertEquals("wal", Sqlite3Tool.run(file(), "pragma journal_mode"));
+    }
+
+    @Test
+    void shouldStoreARootThatATransferChangesAtTheSameVersion() throws IOException {
+        // given
+        try (SqliteStore store = SqliteStore.open(file())) {
+            Tree tree = RecordedDatabase.load(store);
+            TreeLoader loader = new TreeLoader();
+            loader.root(tree.version(), 7, 1234);
+            Tree later = loader.load(inode -> new byte[0], new LockTable(() -> 0), 0);
+            Transfer.Begun begun =
+                    new Transfer.Begun(Transfer.Source.DATABASE, 0, tree.version(), "");
+            TreeDifference.of(tree, later).forEachPart(begun, part -> apply(tree, part));
+
+            // when
+            flush(store, tree);
+        }
+
+        // then
+        assertEquals("7|1234", Sqlite3Tool.run(file(), "select writer, mtime from tree"));
+        assertEquals(List.of(), DatabaseCheck.check(file()));
     }
 
     @Test
