@@ -85,6 +85,37 @@ class ClusterCommandTest {
     }
 
     @Test
+    void shouldFinishAnInterruptedCreationOnlyWithTheSameWords() throws Exception {
+        // given
+        create("home");
+        Files.move(dir.resolve("cluster"), dir.resolve("gone"));
+
+        // when
+        CommandRun other = cluster("create", "home", "--node=node1", "--address=10.0.0.2");
+        CommandRun same = create("home");
+
+        // then
+        assertRefused("the tree has a corosync.conf", other);
+        assertEquals(0, same.status(), same::toString);
+        assertTrue(NodeState.isMember(new DataDirectory(dir)));
+    }
+
+    @Test
+    void shouldRefuseToMakeANewClusterOfAMemberThatHadOthers() throws Exception {
+        // given
+        write(
+                CorosyncConf.PATH,
+                new String(
+                        CorosyncConf.fresh("home", SELF)
+                                .withNode(new Member(2, "node2", "10.0.0.2", 5410, true))
+                                .toBytes(),
+                        StandardCharsets.UTF_8));
+
+        // when / then
+        assertRefused("the tree has a corosync.conf", create("home"));
+    }
+
+    @Test
     void shouldRefuseWhatCanNotBeANameOrAnAddress() throws IOException {
         assertRefused(
                 "a cluster's name must consist of at most 15 letters", create("a".repeat(16)));

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cluster.stopped;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -47,7 +48,7 @@ public final class NewCluster {
         ClusterIdentity identity;
         long last;
         // The tree is changed first. After an interruption the directory cluster/ is missing, so
-        // the node is read-only until 'cluster leave' has removed corosync.conf from the tree.
+        // the node is read-only until the command is repeated.
         try (StoppedNode stopped = StoppedNode.open(directory, notices)) {
             SequencedFiles tree = stopped.files();
             identity =
@@ -82,13 +83,14 @@ public final class NewCluster {
             boolean isRecovery)
             throws IOException {
         Optional<byte[]> present = tree.read(CorosyncConf.PATH);
-        if (present.isPresent() && !isRecovery) {
+        CorosyncConf conf =
+                alone(present.filter(file -> isRecovery).orElse(new byte[0]), clusterName, self)
+                        .withFurtherAddresses(self.name(), furtherAddresses);
+        // The very file that this call writes is left by an interrupted creation.
+        if (present.isPresent() && !isRecovery && !Arrays.equals(present.get(), conf.toBytes())) {
             throw new UserException(
                     "the tree has a corosync.conf, so this node belongs to a cluster; first leave that cluster with 'jpmxcfs cluster leave --to-local'");
         }
-        CorosyncConf conf =
-                alone(present.orElse(new byte[0]), clusterName, self)
-                        .withFurtherAddresses(self.name(), furtherAddresses);
         for (String invitation : tree.pathsFrom(Invitations.DIRECTORY)) {
             tree.delete(invitation);
         }
