@@ -6,37 +6,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.List;
-import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * An observer without pmxcfs. The test appends the bytes that pmxcfs 9.1.6 wrote to the log of its
- * database, and shows a copy of its mount. {@code observed-commits/record.sh} has the steps.
- */
+/** An observer beside a {@link RecordedPmxcfs}. */
 class RecordedObserverIT {
-    private static final String RECORDING = "src/test/resources/observed-commits/recording.tar.gz";
-
-    private Path recording;
-    private Path wal;
+    private RecordedPmxcfs pmxcfs;
     @AutoClose private ObservedMachine machine;
 
     @BeforeEach
     void start() throws IOException {
         Path root = Workplace.fresh(RecordedObserverIT.class);
         machine = new ObservedMachine(root);
-        recording = Files.createDirectory(root.resolve("recording"));
-        CommandRun.of("tar", "-xf", RECORDING, "-C", recording.toString()).requireSuccess();
-        Path database =
-                Files.copy(
-                        recording.resolve("config.db"), root.resolve("lib/pve-cluster/config.db"));
-        wal = Files.createFile(database.resolveSibling("config.db-wal"));
+        pmxcfs =
+                new RecordedPmxcfs(
+                        root.resolve("recording"), root.resolve("lib/pve-cluster/config.db"));
         replay("0-start");
     }
 
@@ -88,19 +76,13 @@ class RecordedObserverIT {
 
     /** Does what pmxcfs did up to the end of a step: first the commits, then the mount. */
     private void replay(String step) throws IOException {
-        int size =
-                Integer.parseInt(Files.readString(recording.resolve(step + "/wal-size")).strip());
-        byte[] all = Files.readAllBytes(recording.resolve("config.db-wal"));
-        Files.write(
-                wal,
-                Arrays.copyOfRange(all, (int) Files.size(wal), size),
-                StandardOpenOption.APPEND);
-        machine.run("mount", "--bind", recording.resolve(step + "/mount").toString(), "/etc/pve")
+        pmxcfs.commitUpTo(step);
+        machine.run("mount", "--bind", pmxcfs.mountAt(step).toString(), "/etc/pve")
                 .requireSuccess();
     }
 
     private String recorded(String step, String file) throws IOException {
-        return Files.readString(recording.resolve(step + "/mount").resolve(file));
+        return Files.readString(pmxcfs.mountAt(step).resolve(file));
     }
 
     private static List<String> kinds(List<JsonNode> changes) {
