@@ -166,7 +166,9 @@ find_missing_for_tests() {
     fi
     if runs_tests_of fuse "$@"; then
         command -v fusermount >/dev/null || missing+=('tests without root|fuse3')
-        command -v strace >/dev/null || missing+=('tests that kill a start|strace')
+        command -v strace >/dev/null || missing+=('tests of failing disks|strace')
+        command -v cc >/dev/null || missing+=('tests of crashes|gcc')
+        [[ -e /usr/include/stdio.h ]] || missing+=('tests of crashes|libc6-dev')
         command -v curl >/dev/null || missing+=('tests of the interface for programs|curl')
         [[ -e /etc/services ]] || missing+=('tests of firewall rules|netbase')
         [[ $tests == short || -s /etc/machine-id ]] || missing+=('tests of backups need /etc/machine-id|systemd')
@@ -185,8 +187,6 @@ find_missing_for_whole_suite() {
     command -v systemd-nspawn >/dev/null || missing+=('tests of the package|systemd-container')
     command -v debootstrap >/dev/null || missing+=('tests of the package|debootstrap')
     type -P corosync >/dev/null || missing+=('tests of the Corosync engine|corosync')
-    command -v cc >/dev/null || missing+=('the benchmark of the README|gcc')
-    [[ -e /usr/include/stdio.h ]] || missing+=('the benchmark of the README|libc6-dev')
     command -v chromium >/dev/null || missing+=('tests of the page|chromium')
     command -v chromedriver >/dev/null || missing+=('tests of the page|chromium-driver')
 }

@@ -93,7 +93,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>14400</forkedProcessTimeoutInSeconds>
           <!-- The same order everywhere, which ends with tests that compute, not with those that wait. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>

@@ -178,21 +178,6 @@ class MissingDatabaseTest {
     }
 
     @Test
-    void shouldBeginWhereAFirstStartWasKilled() throws Exception {
-        // given
-        dir = Files.createDirectory(dir.resolve("first"));
-        StoredNode.open(dir).close();
-        Files.delete(dir.resolve("config.db"));
-        Files.delete(dir.resolve("base.db"));
-
-        // when
-        try (StartedNode node = start(conf("node1"))) {
-            // then
-            assertNotNull(node.materializer().tree().find("corosync.conf"));
-        }
-    }
-
-    @Test
     void shouldRefuseToBeginAnewWhereTheOnlyTreeIsInADamagedJournal() throws Exception {
         // given
         damageJournal();

@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -46,22 +45,6 @@ record StartedNode(
         Recovery.Opened opened = recovery.open(StartDecision.of(found), conf.content(), marks);
         return new StartedNode(
                 data, opened.journal(), opened.materializer(), opened.afterwards(), told);
-    }
-
-    /**
-     * Starts nodes and stops them, one after the other. There are three arguments for each, as for
-     * {@link #start}; the second is a file that may be missing. Each data directory then has a file
-     * beside it that ends with {@code .done}.
-     */
-    public static void main(String[] arguments) throws IOException {
-        for (int i = 0; i < arguments.length; i += 3) {
-            Path dir = Path.of(arguments[i]);
-            Path host = Path.of(arguments[i + 1]);
-            byte[] conf = Files.exists(host) ? Files.readAllBytes(host) : null;
-            start(dir, conf, arguments[i + 2]).close();
-            Files.createFile(Path.of(dir + ".done"));
-        }
-        Runtime.getRuntime().halt(0);
     }
 
     /** The tree as of an entry of its journal; its contents are gone. */

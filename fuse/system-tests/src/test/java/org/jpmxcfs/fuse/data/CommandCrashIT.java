@@ -1,245 +1,143 @@
 package org.jpmxcfs.fuse.data;
 
+import static org.jpmxcfs.fuse.it.crash.TestNode.NODE1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import org.jpmxcfs.fuse.cli.CommandRun;
-import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
-import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
-import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
-import org.jpmxcfs.fuse.cluster.membership.StoredMember;
-import org.jpmxcfs.materializer.tree.Attributes;
-import org.jpmxcfs.materializer.tree.Tree;
-import org.jpmxcfs.transport.pki.Authority;
-import org.jpmxcfs.transport.pki.Keys;
-import org.jpmxcfs.transport.raft.node.LinkIdentity;
-import org.jpmxcfs.transport.raft.node.MarkFile;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.jpmxcfs.fuse.it.crash.CrashMachine;
+import org.jpmxcfs.fuse.it.crash.CrashTests;
+import org.jpmxcfs.fuse.it.crash.Procedure;
+import org.jpmxcfs.fuse.it.crash.Procedure.Step;
 
-/**
- * Commands that make something else of a stopped node are killed at each system call that changes
- * names. The node is then what it was, or what it was to become, and the next command ends it.
- */
-class CommandCrashIT {
-    private static final String NAMES =
-            "rename,renameat,renameat2,link,linkat,unlink,unlinkat,mkdir,rmdir";
+/** A crash at any moment of a command that changes the data directory of a single node. */
+final class CommandCrashIT extends CrashTests {
+    private static final String PASSWORD = "hunter2hunter2";
 
-    private static final String NAME = StartedNode.NAME;
+    /** Stands in for the root directory, so that a restore leaves the test's machine alone. */
+    private static final String ROOT = "/var/lib/machine";
 
-    @TempDir static Path temp;
-
-    private static final Map<Step, FoundNode> FOUND = new LinkedHashMap<>();
-    private static final FoundNode.Points POINTS =
-            new FoundNode.Points(FoundNode.Points.REPETITIONS);
-
-    /** What is done to a data directory. */
-    @FunctionalInterface
-    private interface Work {
-        void on(DataDirectory data) throws Exception;
+    @Override
+    protected List<Procedure> procedures() {
+        return List.of(
+                repeatable("db import", CommandCrashIT::export, CommandCrashIT::importDatabase),
+                repeatable(
+                        "journal repair",
+                        CommandCrashIT::damageOldSegment,
+                        machine -> machine.run("journal", "repair", "--yes")),
+                repeatable("node restore", CommandCrashIT::backUp, CommandCrashIT::restore),
+                Procedure.of(
+                                "a redaction",
+                                CommandCrashIT::leakPassword,
+                                machine -> redact(machine, "--yes"))
+                        .recoveredBy(machine -> redact(machine, "--json"))
+                        .comparing(CommandCrashIT::requireNoLeak));
     }
 
-    /** A step from one state of a node to another. */
-    enum Step {
-        CREATE(data -> {}, CommandCrashIT::create),
-        JOIN(data -> {}, CommandCrashIT::join),
-        LEAVE(CREATE.work, data -> run(data, "leave", "--to-local")),
-        LEAVE_WITHOUT_TREE(JOIN.work, data -> run(data, "leave", "--to-local")),
-        RECOVER(CREATE.work, CommandCrashIT::recover),
-        RESTORE_FILES(CREATE.work, CommandCrashIT::restoreFiles),
-        RESTORE_ARCHIVE(CommandCrashIT::backUp, CommandCrashIT::restore);
+    /** A command on a stopped node, which the administrator runs again after the crash. */
+    private static Procedure repeatable(String name, Step preparation, Step command) {
+        Step createNode = NodeSteps::createNode;
+        return Procedure.of(name, createNode.then(preparation), command)
+                .recoveredBy(command.then(CrashMachine::start));
+    }
 
-        private final Work before;
-        private final Work work;
+    private static void export(CrashMachine machine) throws Exception {
+        machine.run("db", "export", machine.outside("export.db").toString());
+        writeAfterBackup(machine);
+    }
 
-        Step(Work before, Work work) {
-            this.before = before;
-            this.work = work;
+    private static void writeAfterBackup(CrashMachine machine) throws Exception {
+        machine.start();
+        Files.writeString(machine.served(NODE1, "newer.cfg"), "is given up");
+        machine.stop();
+    }
+
+    private static void importDatabase(CrashMachine machine) throws Exception {
+        machine.run("db", "import", machine.outside("export.db").toString());
+    }
+
+    private static void damageOldSegment(CrashMachine machine) throws Exception {
+        NodeSteps.runOnce(machine, "damaged.cfg");
+        Path segment = DamagedFiles.newest(machine.data().path());
+        machine.start();
+        for (int i = 0; i < 4; i++) {
+            machine.save("later" + i + ".cfg");
         }
+        machine.stop();
+        NodeSteps.damageEntryOf(segment);
     }
 
-    /** What a node is after a command. */
-    private record State(NodeState node, boolean hasAdoption, List<String> files) {}
-
-    private static void run(DataDirectory data, String... words) {
-        List<String> command = new ArrayList<>(List.of("cluster"));
-        command.addAll(List.of(words));
-        command.add("--data-dir=" + data);
-        if (!words[0].equals("recover")) {
-            command.add("--node=" + NAME);
-        }
-        CommandRun.of(command.toArray(String[]::new)); // refused if it is done already
+    private static void backUp(CrashMachine machine) throws Exception {
+        Files.createDirectory(machine.file(ROOT));
+        machine.run(
+                "node",
+                "backup",
+                machine.outside("backup").toString(),
+                "--unencrypted",
+                "--with-history",
+                "--root=" + ROOT,
+                NODE1.dataDirOption());
+        writeAfterBackup(machine);
     }
 
-    private static void create(DataDirectory data) throws IOException {
-        run(data, "create", "home", "--address=127.0.0.1");
-        if (!NodeState.isMember(data)) { // the tree is half that of a cluster, as it says
-            run(data, "leave", "--to-local");
-            run(data, "create", "home", "--address=127.0.0.1");
-        }
+    private static void restore(CrashMachine machine) throws Exception {
+        machine.run(
+                "node",
+                "restore",
+                machine.outside("backup").toString(),
+                "--yes",
+                "--no-start",
+                "--root=" + ROOT,
+                NODE1.dataDirOption());
     }
 
-    private static void recover(DataDirectory data) throws IOException {
-        if (NodeState.isMember(data)) {
-            run(data, "recover", "--force-new-cluster", "--yes");
-        } else {
-            create(data);
-        }
+    private static void leakPassword(CrashMachine machine) throws Exception {
+        NodeSteps.createNode(machine);
+        machine.start();
+        Files.writeString(machine.served(NODE1, "storage.cfg"), "password " + PASSWORD + "\n");
+        Files.writeString(machine.served(NODE1, "storage.cfg"), "\n");
+        NodeSteps.awaitAudit(machine, NODE1);
+        machine.stop();
+        Files.writeString(machine.outside("password"), PASSWORD + "\n");
     }
 
-    private static void join(DataDirectory data) throws IOException {
-        DataDirLock held = DataDirLock.take(data);
-        try {
-            if (NodeState.isMember(data)) {
-                return;
-            }
-            SecureRandom random = new SecureRandom();
-            Authority authority = Authority.create("home", random, InstantSource.system());
-            var keys = Keys.generate(random);
-            LinkIdentity link =
-                    new LinkIdentity(
-                            "home",
-                            1,
-                            NAME,
-                            keys.getPrivate(),
-                            authority.issue(
-                                    List.of(NAME),
-                                    keys.getPublic(),
-                                    Authority.NODE_DAYS,
-                                    InstantSource.system()),
-                            authority.certificate());
-            Path aside = FormerTree.newDirectory(data, Instant.now());
-            ClusterFiles.in(data)
-                    .replace(
-                            new ClusterIdentity("home", link, "127.0.0.1", 7000),
-                            MarkFile::join,
-                            Optional.empty(),
-                            now -> FormerTree.putAside(data, now, aside, true, Map.of(), Set.of()));
-        } finally {
-            held.close();
-        }
+    /** With {@code --json}, the command needs no history process. */
+    private static void redact(CrashMachine machine, String option) throws Exception {
+        machine.start();
+        NodeSteps.repeat(
+                machine,
+                "no past version of a file",
+                "history",
+                "redact",
+                "storage.cfg",
+                "--text-file=" + machine.outside("password"),
+                option);
     }
 
-    /** As a running member does whose files were deleted. */
-    private static void restoreFiles(DataDirectory data) throws IOException {
-        DataDirLock held = DataDirLock.take(data);
-        try {
-            StoredMember member = StoredMember.of(data, NAME).orElseThrow();
-            ClusterFiles.in(data)
-                    .replace(
-                            member.identity(),
-                            member.marks()::copyTo,
-                            member.listenAddress(),
-                            now -> now);
-        } finally {
-            held.close();
-        }
-    }
-
-    /** The archive is in the data directory, because copies of that need it, too. */
-    private static void backUp(DataDirectory data) throws IOException {
-        Files.createDirectory(data.path().resolve("machine"));
-        archive("backup", data, "--unencrypted", "--with-history", "--node=" + NAME);
-    }
-
-    private static void restore(DataDirectory data) {
-        archive("restore", data, "--yes");
-    }
-
-    private static void archive(String word, DataDirectory data, String... options) {
-        List<String> command = new ArrayList<>(List.of("node", word, data + "/archive"));
-        command.add("--root=" + data + "/machine");
-        command.add("--data-dir=" + data);
-        command.addAll(List.of(options));
-        CommandRun done = CommandRun.of(command.toArray(String[]::new));
-        assertEquals(0, done.status(), done::toString);
-    }
-
-    /** Runs the steps, in a process that is stopped again and again. */
-    public static void main(String[] arguments) throws Exception {
-        for (int i = 0; i < arguments.length; i += 2) {
-            Step.valueOf(arguments[i]).work.on(new DataDirectory(Path.of(arguments[i + 1])));
-            Files.createFile(Path.of(arguments[i + 1] + ".done"));
-        }
-        Runtime.getRuntime().halt(0);
-    }
-
-    @BeforeAll
-    static void killCommands() throws Exception {
-        List<String> arguments = new ArrayList<>();
-        for (Step step : Step.values()) {
-            FoundNode node = new FoundNode(temp.resolve(step.name()));
-            step.before.on(new DataDirectory(node.dir));
-            FOUND.put(step, node);
-            arguments.addAll(List.of(step.name(), node.dir.toString()));
-        }
-        StoppedProcess.run(
-                NAMES,
-                StoppedProcess.java(CommandCrashIT.class, arguments),
-                call -> {
-                    for (FoundNode node : FOUND.values()) {
-                        if (Files.notExists(Path.of(node.dir + ".done"))) {
-                            node.keep(call, POINTS);
-                            return;
-                        }
+    private static List<Path> requireNoLeak(CrashMachine machine) throws Exception {
+        NodeSteps.verifyHistory(machine, NODE1);
+        List<Path> leaks = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(machine.file("/var/lib"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                try (InputStream stored = Files.newInputStream(file);
+                        InputStream in =
+                                file.toString().endsWith(".gz")
+                                        ? new GZIPInputStream(stored)
+                                        : stored) {
+                    if (new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)
+                            .contains(PASSWORD)) {
+                        leaks.add(file);
                     }
-                });
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void shouldEndWithTheNextCommandWhereverItWasKilled(Step step) throws Exception {
-        FoundNode node = FOUND.get(step);
-        State undisturbed = state(node.dir);
-        assertFalse(node.killed.isEmpty());
-        for (Map.Entry<Path, String> killed : node.killed.entrySet()) {
-            step.work.on(new DataDirectory(killed.getKey()));
-            assertEquals(undisturbed, state(killed.getKey()), "killed after " + killed.getValue());
-        }
-    }
-
-    private static State state(Path dir) throws IOException {
-        DataDirectory data = new DataDirectory(dir);
-        DataDirLock held = DataDirLock.take(data);
-        try {
-            NodeRecord record = NodeRecord.of(data);
-            assertEquals(List.of(), record.moves());
-            if (record.state() instanceof NodeState.Member) {
-                ClusterFiles.in(data).load();
-                MarkFile.open(data.mark());
+                }
             }
-            boolean hasTree = Files.exists(data.database());
-            try (StoppedNode node = hasTree ? StoppedNode.open(data, line -> {}) : null) {
-                return new State(
-                        record.state(),
-                        record.adoption() != null,
-                        hasTree ? files(node.tree()) : List.of());
-            }
-        } finally {
-            held.close();
         }
-    }
-
-    private static List<String> files(Tree tree) {
-        TreeSet<String> files = new TreeSet<>();
-        for (Attributes entry : tree.entries()) {
-            files.add(tree.pathOf(entry.inode()));
-        }
-        return List.copyOf(files);
+        assertEquals(List.of(), leaks);
+        return leaks;
     }
 }

@@ -1,195 +1,260 @@
 package org.jpmxcfs.fuse.data;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.jpmxcfs.fuse.data.NodeSteps.GUEST;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jpmxcfs.fuse.it.crash.CrashMachine;
+import org.jpmxcfs.fuse.it.crash.CrashTests;
+import org.jpmxcfs.fuse.it.crash.Procedure;
+import org.jpmxcfs.fuse.it.crash.Procedure.Step;
+import org.jpmxcfs.fuse.it.crash.TestNode;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.ProgressListener;
-import org.jpmxcfs.materializer.history.Replayer;
-import org.jpmxcfs.materializer.history.Timeline;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.tree.Attributes;
-import org.jpmxcfs.materializer.tree.Tree;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * A start is killed at each system call that changes files, in each case of
- * docs/internals/start-up.md. The next start ends in the state that an undisturbed one reaches.
- *
- * <p>Of kills at the same call between the same files, which most cases share, every fourth is
- * followed up. {@code -Djpmxcfs.kill=all} follows up all, and also kills at each write, which takes
- * several times as long.
- */
-class StartCrashIT {
-    private static final String NAMES =
-            "rename,renameat,renameat2,link,linkat,unlink,unlinkat,mkdir,rmdir";
-    private static final String WRITES =
-            NAMES + ",ftruncate,write,pwrite64,fallocate,fdatasync,fsync,msync";
-    private static final boolean IS_WHOLE = "all".equals(System.getProperty("jpmxcfs.kill"));
-    private static final String CALLS = IS_WHOLE ? WRITES : NAMES;
-
-    @TempDir static Path temp;
-
-    private static final Map<String, FoundNode> FOUND = new LinkedHashMap<>();
-    private static final FoundNode.Points POINTS =
-            new FoundNode.Points(IS_WHOLE ? 1 : FoundNode.Points.REPETITIONS);
-
-    /** Makes a data directory what a start finds. */
-    @FunctionalInterface
-    private interface Preparation {
-        void of(FoundNode node) throws Exception;
-    }
+/** A crash at any moment of a start, in each case of docs/internals/start-up.md. */
+final class StartCrashIT extends CrashTests {
+    private static final String HOST_CONF = "/etc/corosync/corosync.conf";
 
     /**
-     * One case.
+     * What a start must preserve besides the files.
      *
-     * @param host the machine's {@code corosync.conf}; null for none
+     * @param version of the tree, which decides whose tree leads in a cluster
+     * @param former the files that a joining node goes back to if it meets no other node
+     * @param past the files as of the last entry before the start, if the journal goes on
      */
-    private record Case(String name, byte[] host, String bootId, Preparation preparation) {
-        @Override
-        public String toString() {
-            return name;
-        }
-    }
-
-    /**
-     * What a node has after a start.
-     *
-     * @param files of its tree
-     * @param version of its tree, which decides whose tree leads in a cluster
-     * @param isJoining whether it waits for the tree of its cluster
-     * @param former files that it goes back to if it meets no other node
-     * @param past files as of the last entry before the start
-     */
-    private record State(
-            Map<String, String> files,
+    private record Preserved(
             long version,
             boolean isJoining,
             Map<String, String> former,
             Map<String, String> past) {}
 
-    private static Case of(String name, byte[] host, Preparation preparation) {
-        return new Case(name, host, "boot-1", preparation);
-    }
+    /**
+     * The last entry before the start; 0 if the start begins another journal, or ends it earlier.
+     */
+    private long lastIndex;
 
-    static List<Case> cases() {
-        byte[] alone = StartedNode.conf("node1");
-        byte[] others = StartedNode.conf("node1", "node2");
+    @Override
+    protected List<Procedure> procedures() {
+        Step alone = machine -> writeHostConf(machine, "node1");
+        Step withOthers = machine -> writeHostConf(machine, "node1", "node2");
+        Step deleteDatabase = machine -> Files.delete(machine.data().database());
+        Step edit = StartCrashIT::editByHand;
         return List.of(
-                of("new node", null, node -> FileTree.delete(node.dir)),
-                of("new node with the machine's file", alone, node -> FileTree.delete(node.dir)),
-                of("config.db missing", null, node -> Files.delete(node.database())),
-                of(
-                        "config.db missing, joins others",
-                        others,
-                        node -> Files.delete(node.database())),
-                of("config.db missing, left others", null, FoundNode::leaveOthers),
-                of("as it was closed", null, node -> {}),
-                of("left by a crash", null, FoundNode::kill),
-                of("older copy", null, FoundNode::putOlderCopyBack),
-                of("older copy after a crash, log deleted", null, FoundNode::putBackAfterKill),
-                of("changed by hand", others, node -> node.sql("'cores: 3'")),
-                of("written by pmxcfs", null, FoundNode::giveToPmxcfs),
-                of("cannot be read", null, node -> Files.writeString(node.database(), "x")),
-                of("damaged by the disk after a crash", null, FoundNode::damageAfterKill),
-                of("without a journal", null, FoundNode::deleteJournal),
-                of("damaged journal, all stored", null, FoundNode::damageJournal),
-                of("middle segment missing", null, FoundNode::loseMiddleSegment),
-                of("newest segment missing", null, FoundNode::loseNewestSegment),
-                of("backup unpacked over it", null, FoundNode::unpackBackup),
-                new Case("unsynced end cut off", null, "boot-2", FoundNode::leaveHalfAnEntry),
-                of("member, config.db changed", null, FoundNode::editMember),
-                of("member, state lost", null, FoundNode::loseStateOfMember));
+                start("a new node with the machine's file", alone.then(this::deleteData))
+                        .endingReadOnly(),
+                start("an exported database", this::keepOnlyExport),
+                start("a database of pmxcfs", this::keepOnlyDatabaseOfPmxcfs),
+                start("a database that pmxcfs has changed", StartCrashIT::changeAsPmxcfs),
+                start("a hand edit", withOthers.then(edit)),
+                start("a missing database", deleteDatabase),
+                start(
+                                "a missing database of a node that joins",
+                                withOthers
+                                        .then(deleteDatabase)
+                                        .then(CrashMachine::withdrawPromises))
+                        .endingReadOnly(),
+                start("a missing database of a node that left", StartCrashIT::leaveOthers),
+                start("an older database", StartCrashIT::putOlderCopyBack),
+                start("an older database after a kill", StartCrashIT::putOlderCopyBackAfterKill),
+                start("an unreadable database", m -> Files.writeString(m.data().database(), "x")),
+                start("a damaged row after a kill", StartCrashIT::damageRowAfterKill),
+                start("a missing journal", this::deleteJournal),
+                start("a damaged journal", this::damageJournal)
+                        .recoveredBy(StartCrashIT::startAndRepair),
+                start("a missing middle segment", this::loseMiddleSegment),
+                start("a missing newest segment", StartCrashIT::loseNewestSegment),
+                start("an unpacked backup", StartCrashIT::unpackBackup),
+                start("half an entry", StartCrashIT::leaveHalfAnEntry));
     }
 
-    /** All starts run in one process, whose classes are loaded once. */
-    @BeforeAll
-    static void killStarts() throws Exception {
-        List<String> arguments = new ArrayList<>();
-        for (Case start : cases()) {
-            FoundNode node = new FoundNode(temp.resolve("node-" + FOUND.size()));
-            start.preparation.of(node);
-            Files.createDirectories(node.dir);
-            Path host = Path.of(node.dir + ".conf");
-            if (start.host != null) {
-                Files.write(host, start.host);
-            }
-            FOUND.put(start.name, node);
-            arguments.addAll(List.of(node.dir.toString(), host.toString(), start.bootId));
+    /** A start of a node that has a guest, and whose files were changed since its stop. */
+    private Procedure start(String name, Step change) {
+        Step preparation =
+                machine -> {
+                    machine.start();
+                    Files.createDirectories(machine.served(TestNode.NODE1, GUEST).getParent());
+                    machine.save(GUEST);
+                    lastIndex = machine.status(TestNode.NODE1).journal().lastIndex();
+                    machine.stop();
+                    change.on(machine);
+                };
+        return Procedure.of(name, preparation, CrashMachine::start).comparing(this::preserved);
+    }
+
+    private static void writeHostConf(CrashMachine machine, String... nodes) throws IOException {
+        Files.write(machine.file(HOST_CONF), StartedNode.conf(nodes));
+    }
+
+    private void deleteData(CrashMachine machine) throws IOException {
+        FileTree.delete(machine.data().path());
+        machine.withdrawPromises();
+        lastIndex = 0;
+    }
+
+    private void keepOnlyExport(CrashMachine machine) throws Exception {
+        Path export = machine.outside("export.db");
+        machine.run("db", "export", export.toString());
+        FileTree.delete(machine.data().path());
+        Files.createDirectory(machine.data().path());
+        Files.copy(export, machine.data().database());
+        lastIndex = 0;
+    }
+
+    private void keepOnlyDatabaseOfPmxcfs(CrashMachine machine) throws Exception {
+        keepOnlyExport(machine);
+        StoredNode.sql(machine.data().database(), "PRAGMA journal_mode=WAL");
+    }
+
+    private static void changeAsPmxcfs(CrashMachine machine) throws Exception {
+        Path export = machine.outside("export.db");
+        machine.run("db", "export", export.toString());
+        Files.move(export, machine.data().database(), StandardCopyOption.REPLACE_EXISTING);
+        editByHand(machine);
+    }
+
+    private static void editByHand(CrashMachine machine) throws Exception {
+        NodeSteps.editGuest(machine.data().database(), "cores: 3");
+        machine.withdrawPromises();
+    }
+
+    private static void leaveOthers(CrashMachine machine) throws Exception {
+        machine.start();
+        Files.write(
+                machine.served(TestNode.NODE1, "corosync.conf"),
+                StartedNode.conf("node1", "node2"));
+        machine.stop();
+        Files.deleteIfExists(machine.file(HOST_CONF));
+        Files.delete(machine.data().database());
+        machine.withdrawPromises();
+    }
+
+    private static void putOlderCopyBack(CrashMachine machine) throws Exception {
+        Path saved = Files.copy(machine.data().database(), machine.outside("saved.db"));
+        NodeSteps.runOnce(machine, "newer.cfg");
+        Files.copy(saved, machine.data().database(), StandardCopyOption.REPLACE_EXISTING);
+        machine.withdrawPromises();
+    }
+
+    private static void putOlderCopyBackAfterKill(CrashMachine machine) throws Exception {
+        Path saved = Files.copy(machine.data().database(), machine.outside("saved.db"));
+        NodeSteps.runUntilKill(machine);
+        Files.delete(machine.data().path().resolve("config.db-wal"));
+        Files.copy(saved, machine.data().database(), StandardCopyOption.REPLACE_EXISTING);
+        machine.withdrawPromises();
+    }
+
+    private static void damageRowAfterKill(CrashMachine machine) throws Exception {
+        machine.startProcess();
+        machine.save("last.cfg");
+        machine.kill();
+        Path database = machine.data().database();
+        String bytes = Files.readString(database, StandardCharsets.ISO_8859_1);
+        DamagedFiles.flip(database, bytes.lastIndexOf("content of " + GUEST));
+    }
+
+    private void deleteJournal(CrashMachine machine) throws IOException {
+        FileTree.delete(machine.data().journal());
+        Files.delete(machine.data().base());
+        lastIndex = 0;
+    }
+
+    private void damageJournal(CrashMachine machine) throws IOException {
+        NodeSteps.damageEntryOf(DamagedFiles.newest(machine.data().path()));
+        lastIndex = 0;
+    }
+
+    /**
+     * Too few entries follow the damage for a start to bridge it, so its warning names a repair.
+     */
+    private static void startAndRepair(CrashMachine machine) throws Exception {
+        machine.start();
+        machine.stop();
+        machine.run("journal", "repair", "--yes");
+        machine.start();
+    }
+
+    private void loseMiddleSegment(CrashMachine machine) throws Exception {
+        NodeSteps.runOnce(machine, "lost.cfg");
+        Path middle = DamagedFiles.newest(machine.data().path());
+        machine.start();
+        machine.save("later.cfg");
+        lastIndex = machine.status(TestNode.NODE1).journal().lastIndex();
+        machine.stop();
+        Files.delete(middle);
+    }
+
+    private static void loseNewestSegment(CrashMachine machine) throws Exception {
+        NodeSteps.runOnce(machine, "newer.cfg");
+        Files.delete(DamagedFiles.newest(machine.data().path()));
+    }
+
+    /** The backup is of a running node, and overwrites a segment that has grown since. */
+    private static void unpackBackup(CrashMachine machine) throws Exception {
+        String backup = machine.outside("backup").toString();
+        machine.start();
+        machine.save("in-backup.cfg");
+        // The daemon may rename a file during the copy.
+        machine.system(
+                "sh",
+                "-c",
+                "until cp -aT $0 \"$1\"; do rm -r \"$1\"; done",
+                TestNode.NODE1.dataDir(),
+                backup);
+        machine.save("after-backup.cfg");
+        machine.stop();
+        NodeSteps.runOnce(machine, "after-restart.cfg");
+        machine.system("cp", "--archive", backup + "/.", TestNode.NODE1.dataDir());
+        machine.withdrawPromises();
+    }
+
+    /** As a power failure leaves it if only a part of the last page has reached the disk. */
+    private static void leaveHalfAnEntry(CrashMachine machine) throws Exception {
+        NodeSteps.runUntilKill(machine);
+        Path newest = DamagedFiles.newest(machine.data().path());
+        List<DamagedFiles.Stored> entries = DamagedFiles.entries(newest);
+        DamagedFiles.Stored end = entries.get(entries.size() - 1);
+        byte[] bytes = Files.readAllBytes(newest);
+        int behind = (end.at() + end.length() + 3) & ~3;
+        System.arraycopy(bytes, end.at() - 4, bytes, behind, end.length() + 4);
+        bytes[behind + 60] ^= 1;
+        Files.write(newest, bytes);
+        machine.changeBootId();
+    }
+
+    private Preserved preserved(CrashMachine machine) throws IOException {
+        DataDirectory data = machine.data();
+        NodeState state = NodeState.of(data);
+        long formerIndex = state instanceof NodeState.Joining joining ? joining.formerIndex() : 0;
+        try (OpenPast past = OpenPast.of(data)) {
+            return new Preserved(
+                    DatabasePosition.of(data.database()).orElseThrow().treeVersion(),
+                    state instanceof NodeState.Joining,
+                    filesAt(past, formerIndex),
+                    filesAt(past, lastIndex));
         }
-        StoppedProcess.run(
-                CALLS,
-                StoppedProcess.java(StartedNode.class, arguments),
-                call -> {
-                    for (FoundNode node : FOUND.values()) {
-                        if (Files.notExists(Path.of(node.dir + ".done"))) {
-                            node.keep(call, POINTS);
-                            return;
-                        }
-                    }
-                });
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("cases")
-    void shouldEndAsUndisturbedWhereverAStartWasKilled(Case start) throws Exception {
-        FoundNode node = FOUND.get(start.name);
-        State undisturbed = state(node.dir, start, node.last);
-        assertFalse(node.killed.isEmpty());
-        for (Map.Entry<Path, String> killed : node.killed.entrySet()) {
-            assertEquals(
-                    undisturbed,
-                    state(killed.getKey(), start, node.last),
-                    "killed after " + killed.getValue());
-        }
-    }
-
-    private static State state(Path data, Case start, long last) throws IOException {
-        try (StartedNode node = StartedNode.start(data, start.host, start.bootId)) {
-            Tree tree = node.materializer().tree();
-            NodeState found = NodeState.of(node.data());
-            long former = found instanceof NodeState.Joining joining ? joining.formerIndex() : 0;
-            boolean hasPast =
-                    last > 0
-                            && node.journal().firstIndex() <= last
-                            && last <= node.journal().lastIndex();
-            return new State(
-                    files(tree),
-                    tree.version(),
-                    found instanceof NodeState.Joining,
-                    former == 0 ? Map.of() : filesAt(node, former),
-                    hasPast ? filesAt(node, last) : Map.of());
-        }
-    }
-
-    private static Map<String, String> filesAt(StartedNode node, long index) throws IOException {
-        try (Timeline past = node.past();
-                Replayer then = past.at(index, ProgressListener.NONE)) {
-            return files(then.tree());
-        }
-    }
-
-    private static Map<String, String> files(Tree tree) {
+    private static Map<String, String> filesAt(OpenPast past, long index) throws IOException {
         Map<String, String> files = new TreeMap<>();
-        for (Attributes entry : tree.entries()) {
-            files.put(
-                    tree.pathOf(entry.inode()),
-                    entry.isDirectory()
-                            ? "/"
-                            : new String(
-                                    tree.content(entry.inode()).toBytes(),
-                                    StandardCharsets.ISO_8859_1));
+        if (index > 0) {
+            try (PastState then = past.at(index, ProgressListener.NONE)) {
+                for (Attributes entry : then.tree().entries()) {
+                    String path = then.tree().pathOf(entry.inode());
+                    byte[] content = then.content(path).orElse(new byte[0]);
+                    files.put(path, new String(content, StandardCharsets.ISO_8859_1));
+                }
+            }
         }
         return files;
     }

@@ -18,17 +18,17 @@ import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.tree.TreeDifference;
 
 /**
- * The machine {@code node1} for an observer, with mounts, a network and a host name of its own. Its
- * {@code /var/lib} is {@code lib} in the test's directory.
+ * The machine {@code node1} for an observer or a node, with mounts, a network and a host name of
+ * its own. Its {@code /var/lib} is {@code lib} in the test's directory.
  */
-final class ObservedMachine implements AutoCloseable {
+public final class ObservedMachine implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final Path root;
     private final Process namespaces;
     private final List<Process> started = new ArrayList<>();
 
-    ObservedMachine(Path root) throws IOException {
+    public ObservedMachine(Path root) throws IOException {
         this.root = root;
         Daemon.installLauncher();
         for (String directory :
@@ -72,11 +72,16 @@ final class ObservedMachine implements AutoCloseable {
 
     /** A path below its {@code /etc/pve}. */
     Path served(String path) {
-        return Path.of("/proc/" + namespaces.pid() + "/root/etc/pve", path);
+        return path("/etc/pve").resolve(path);
+    }
+
+    /** The path by which the test reaches an absolute path of the machine. */
+    public Path path(String absolute) {
+        return Path.of("/proc/" + namespaces.pid() + "/root" + absolute);
     }
 
     /** The command that runs another one on this machine. */
-    List<String> command(String... command) {
+    public List<String> command(String... command) {
         List<String> whole =
                 new ArrayList<>(
                         List.of(
@@ -89,12 +94,12 @@ final class ObservedMachine implements AutoCloseable {
         return whole;
     }
 
-    CommandRun run(String... command) {
+    public CommandRun run(String... command) {
         return CommandRun.of(CommandRun.LIMIT, command(command));
     }
 
     /** Starts a program that ends with the machine. Its output goes to the test's directory. */
-    Process start(List<String> command, String logName) throws IOException {
+    public Process start(List<String> command, String logName) throws IOException {
         Process process =
                 new ProcessBuilder(command(command.toArray(String[]::new)))
                         .redirectErrorStream(true)

@@ -1,0 +1,127 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.jpmxcfs.fuse.it.crash.TestNode.NODE1;
+import static org.jpmxcfs.fuse.it.crash.TestNode.NODE2;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import org.jpmxcfs.fuse.history.view.ReleasedData;
+import org.jpmxcfs.fuse.it.crash.CrashMachine;
+import org.jpmxcfs.fuse.it.crash.CrashSearch.Reach;
+import org.jpmxcfs.fuse.it.crash.CrashTests;
+import org.jpmxcfs.fuse.it.crash.Procedure;
+import org.jpmxcfs.fuse.it.crash.Procedure.Step;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A crash at any moment of a daemon's life, also of the first daemon after an upgrade. */
+final class DaemonCrashIT extends CrashTests {
+    private static final Procedure ORDINARY_RUN =
+            Procedure.of(
+                    "a start, writes, a flush and a stop",
+                    NodeSteps::createNode,
+                    DaemonCrashIT::writeAndFlush);
+
+    private static final List<String> RELEASES =
+            List.of(
+                    "32f0288",
+                    "45191f5",
+                    "67033f2",
+                    "9107b0f1",
+                    "375100ca",
+                    "d4d2155e",
+                    "b708057f",
+                    "archive-1",
+                    "cc407538",
+                    "ef56f7e1");
+
+    @Override
+    protected List<Procedure> procedures() {
+        List<Procedure> procedures = new ArrayList<>();
+        procedures.add(ORDINARY_RUN);
+        procedures.add(Procedure.of("the first start", Step.NOTHING, DaemonCrashIT::writeAndFlush));
+        procedures.add(Procedure.of("a restart", NodeSteps::createNode, NodeSteps::restart));
+        procedures.add(
+                Procedure.of("a start after a kill", NodeSteps::createNode, DaemonCrashIT::kill));
+        procedures.add(
+                Procedure.of(
+                                "new segments, checkpoints and retention",
+                                DaemonCrashIT::fillHistory,
+                                DaemonCrashIT::outgrowHistory)
+                        .comparing(machine -> NodeSteps.verifyHistory(machine, NODE1)));
+        for (String release : RELEASES) {
+            procedures.add(
+                    Procedure.of(
+                            "the upgrade from " + release,
+                            machine -> unpack(release, machine),
+                            machine -> NodeSteps.runOnce(machine, "upgraded.cfg")));
+        }
+        for (String release : List.of("ef56f7e1-member", "3bafdc28-member")) {
+            Step start = machine -> machine.start(NODE2);
+            procedures.add(
+                    Procedure.of(
+                                    "the upgrade from " + release,
+                                    m -> unpackAsNode2(release, m),
+                                    start)
+                            .recoveredBy(start)
+                            .endingReadOnly());
+        }
+        return procedures;
+    }
+
+    @Test
+    @Tag("short")
+    void shouldRecoverFromSomeCrashesOfAnOrdinaryRun() throws Exception {
+        check(ORDINARY_RUN, Reach.SAMPLE);
+    }
+
+    @Test
+    void shouldRecoverFromACrashAtEachPointOfAnOrdinaryRun() throws Exception {
+        check(ORDINARY_RUN, Reach.EACH_POINT);
+    }
+
+    private static void writeAndFlush(CrashMachine machine) throws Exception {
+        machine.flushEarly();
+        machine.start();
+        machine.saveAndSync("synced.cfg");
+        machine.save("flushed.cfg");
+        NodeSteps.awaitFlush(machine);
+        machine.save("last.cfg");
+        machine.stop();
+    }
+
+    private static void kill(CrashMachine machine) throws Exception {
+        NodeSteps.runUntilKill(machine);
+        machine.start();
+        machine.saveAndSync("after-kill.cfg");
+    }
+
+    private static void fillHistory(CrashMachine machine) throws Exception {
+        machine.limitHistory();
+        NodeSteps.createNode(machine);
+        machine.start();
+        NodeSteps.awaitAudit(machine, NODE1);
+        machine.churn(NODE1, CrashMachine.HISTORY_BYTES * 5 / 4);
+        NodeSteps.awaitDeletion(machine, NODE1, 1);
+        machine.stop();
+    }
+
+    private static void outgrowHistory(CrashMachine machine) throws Exception {
+        machine.start();
+        machine.saveAndSync("before.cfg");
+        long firstIndex = machine.status(NODE1).journal().firstIndex();
+        machine.churn(NODE1, CrashMachine.HISTORY_BYTES / 4);
+        NodeSteps.awaitDeletion(machine, NODE1, firstIndex);
+        machine.saveAndSync("after.cfg");
+    }
+
+    private static void unpack(String release, CrashMachine machine) throws IOException {
+        ReleasedData.unpack(release, Files.createDirectory(machine.data().path()));
+    }
+
+    private static void unpackAsNode2(String release, CrashMachine machine) throws IOException {
+        ReleasedData.unpack(release, Files.createDirectory(machine.file(NODE2.dataDir())));
+    }
+}

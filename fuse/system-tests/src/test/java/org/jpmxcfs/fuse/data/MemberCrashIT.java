@@ -1,0 +1,113 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.jpmxcfs.fuse.data.NodeSteps.ADDRESS;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jpmxcfs.fuse.it.crash.CrashMachine;
+import org.jpmxcfs.fuse.it.crash.CrashTests;
+import org.jpmxcfs.fuse.it.crash.Procedure;
+import org.jpmxcfs.fuse.it.crash.Procedure.Step;
+import org.jpmxcfs.fuse.it.crash.TestNode;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
+
+/** A crash at any moment of what the only member of a cluster and its administrator do. */
+final class MemberCrashIT extends CrashTests {
+    @Override
+    protected List<Procedure> procedures() {
+        Step start = CrashMachine::start;
+        Step member = MemberCrashIT::createMember;
+        Step create = MemberCrashIT::create;
+        Step leave = NodeSteps::leaveCluster;
+        Step recover = MemberCrashIT::recover;
+        Step besideCorosync = member.then(MemberCrashIT::startCorosync);
+        Step toCorosync = machine -> switchTo(machine, "corosync");
+        Step toRaft = machine -> switchTo(machine, "raft");
+        return List.of(
+                Procedure.of("cluster create", NodeSteps::createNode, create.then(start))
+                        .recoveredBy(create.then(start)),
+                Procedure.of("a member's restart and stop", member, MemberCrashIT::restartAndStop),
+                Procedure.of("a member's hand edit", member.then(MemberCrashIT::edit), start),
+                Procedure.of("a member's deleted file", member, MemberCrashIT::deleteAuthority)
+                        .recoveredBy(MemberCrashIT::restoreAuthority),
+                Procedure.of("cluster leave", member, leave).recoveredBy(leave.then(start)),
+                Procedure.of("cluster recover", member, recover).recoveredBy(recover.then(start)),
+                Procedure.of("the switch to Corosync", besideCorosync, toCorosync)
+                        .recoveredBy(toCorosync),
+                Procedure.of(
+                                "the switch to Raft",
+                                besideCorosync.then(toCorosync).then(CrashMachine::stop),
+                                toRaft)
+                        .recoveredBy(toRaft));
+    }
+
+    private static void createMember(CrashMachine machine) throws Exception {
+        NodeSteps.createNode(machine);
+        create(machine);
+        NodeSteps.runOnce(machine, "member.cfg");
+    }
+
+    private static void create(CrashMachine machine) throws Exception {
+        NodeSteps.repeat(
+                machine, "is in cluster home already", "cluster", "create", "home", ADDRESS);
+    }
+
+    private static void restartAndStop(CrashMachine machine) throws Exception {
+        NodeSteps.restart(machine);
+        machine.stop();
+    }
+
+    private static void edit(CrashMachine machine) throws Exception {
+        NodeSteps.editGuest(machine.data().database(), "cores: 3");
+    }
+
+    /** The member writes the files of its membership again, at the latest when it stops. */
+    private static void deleteAuthority(CrashMachine machine) throws Exception {
+        machine.start();
+        Files.move(machine.data().cluster().resolve("ca.crt"), machine.outside("ca.crt"));
+        machine.stop();
+    }
+
+    /** If the crash has come first, the start says "restore the file from a backup". */
+    private static void restoreAuthority(CrashMachine machine) throws Exception {
+        Path authority = machine.data().cluster().resolve("ca.crt");
+        boolean isRewritten = !NodeRecord.of(machine.data()).moves().isEmpty();
+        if (!isRewritten && Files.notExists(authority)) {
+            Files.copy(machine.outside("ca.crt"), authority);
+            machine.syncAll();
+        }
+        machine.start();
+    }
+
+    /** The refusal points to the manual, which names the other two commands. */
+    private static void recover(CrashMachine machine) throws Exception {
+        CommandRun run = machine.tryRun("cluster", "recover", "--force-new-cluster", "--yes");
+        if (run.status() != 0) {
+            assertTrue(run.err().contains("after an interrupted recovery, see"), run::toString);
+            NodeSteps.leaveCluster(machine);
+            create(machine);
+        }
+    }
+
+    private static void startCorosync(CrashMachine machine) throws Exception {
+        Prerequisites.requireProgram("corosync", "corosync");
+        Files.createDirectories(machine.file("/var/lib/corosync"));
+        machine.system("corosync-keygen");
+        machine.startInBackground("corosync", "-f");
+        Until.holdsWithin(
+                CrashMachine.READY_WITHIN,
+                () -> "Corosync has quorum",
+                () -> machine.trySystem("corosync-quorumtool", "-s").status() == 0);
+    }
+
+    private static void switchTo(CrashMachine machine, String engine) throws Exception {
+        machine.start();
+        machine.save("before-" + engine + ".cfg");
+        NodeSteps.expireLocks(machine, TestNode.NODE1);
+        NodeSteps.repeat(machine, " already", "cluster", "switch-engine", engine);
+    }
+}

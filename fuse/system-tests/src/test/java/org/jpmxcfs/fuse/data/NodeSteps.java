@@ -1,0 +1,122 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import org.jpmxcfs.fuse.it.crash.CrashMachine;
+import org.jpmxcfs.fuse.it.crash.TestNode;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.util.FileTree;
+
+/** Steps that the procedures of several crash tests share. */
+final class NodeSteps {
+    static final String GUEST = "nodes/node1/qemu-server/100.conf";
+    static final String ADDRESS = "--address=" + CrashMachine.ADDRESS;
+
+    private NodeSteps() {}
+
+    /** Leaves a stopped node that has a guest. */
+    static void createNode(CrashMachine machine) throws Exception {
+        machine.start();
+        Files.createDirectories(machine.served(TestNode.NODE1, GUEST).getParent());
+        machine.save(GUEST);
+        machine.stop();
+    }
+
+    /**
+     * Stands for the remedy "try it again in two minutes", after which the locks that an
+     * interrupted command has left expire.
+     */
+    static void expireLocks(CrashMachine machine, TestNode node) throws IOException {
+        Until.holdsWithin(
+                CrashMachine.READY_WITHIN,
+                () -> node + " has quorum",
+                () -> machine.status(node).quorate());
+        FileTree.delete(machine.served(node, "priv/lock"));
+    }
+
+    static void leaveCluster(CrashMachine machine) throws Exception {
+        repeat(machine, "is in no cluster", "cluster", "leave", "--to-local", "--yes");
+    }
+
+    /** The first daemon ends as the service does at a restart, without closing its files. */
+    static void restart(CrashMachine machine) throws Exception {
+        machine.startServiceToRestart();
+        machine.save("before-restart.cfg");
+        machine.stop(TestNode.NODE1);
+        machine.start();
+        machine.saveAndSync("after-restart.cfg");
+    }
+
+    /** Starts the node, saves a file, and stops the node. Each start begins a segment. */
+    static void runOnce(CrashMachine machine, String path) throws Exception {
+        machine.start();
+        machine.save(path);
+        machine.stop();
+    }
+
+    /** Leaves a killed node whose last file is only in the journal. */
+    static void runUntilKill(CrashMachine machine) throws Exception {
+        machine.flushEarly();
+        machine.startProcess();
+        machine.save("flushed.cfg");
+        awaitFlush(machine);
+        machine.save("last.cfg");
+        machine.kill();
+    }
+
+    static void awaitFlush(CrashMachine machine) {
+        Until.holds(
+                "config.db has all entries",
+                () -> {
+                    NodeStatus status = machine.status(TestNode.NODE1);
+                    return status.database().flushedIndex() == status.journal().lastIndex();
+                });
+    }
+
+    /** Waits until retention has deleted an entry of a node's journal. */
+    static void awaitDeletion(CrashMachine machine, TestNode node, long index) {
+        Until.holdsWithin(
+                CrashMachine.READY_WITHIN,
+                () -> node + " has deleted entry " + index,
+                () -> machine.status(node).journal().firstIndex() > index);
+    }
+
+    /** Waits until a running node has begun its hash chain, which {@link #verifyHistory} needs. */
+    static void awaitAudit(CrashMachine machine, TestNode node) {
+        Path chain = machine.file(node.dataDir()).resolve("journal/.audit/chain");
+        Until.holds(node + " has begun its hash chain", () -> Files.exists(chain));
+    }
+
+    /** A probe for procedures that write the files of the audit, the archive or the view. */
+    static String verifyHistory(CrashMachine machine, TestNode node) throws Exception {
+        machine.run("history", node.dataDirOption());
+        machine.run("audit", "verify", node.dataDirOption());
+        return "verified";
+    }
+
+    static void editGuest(Path database, String content) throws SQLException {
+        StoredNode.sql(
+                database,
+                "UPDATE tree SET data = CAST('%s' AS BLOB) WHERE name = '100.conf'"
+                        .formatted(content));
+    }
+
+    /** Flips a bit in the last entry of a segment that was closed by a stop. */
+    static void damageEntryOf(Path segment) throws IOException {
+        List<DamagedFiles.Stored> entries = DamagedFiles.entries(segment);
+        DamagedFiles.flip(segment, entries.get(entries.size() - 2).at() + 40);
+    }
+
+    /** Runs a command, which may refuse with a text that says that its work is done. */
+    static void repeat(CrashMachine machine, String done, String... words) throws Exception {
+        CommandRun run = machine.tryRun(words);
+        assertTrue(run.status() == 0 || run.err().contains(done), run::toString);
+    }
+}

@@ -1,0 +1,60 @@
+package org.jpmxcfs.fuse.it.crash;
+
+/**
+ * Something that a node or its administrator does, and what follows after a crash in it. Begin with
+ * {@link #of}.
+ *
+ * @param preparation runs on an empty machine, and may leave nodes running; all files count as
+ *     synced afterwards
+ * @param steps are interrupted by a crash before each system call
+ * @param recovery is what the administrator does after the crash; it leaves the nodes running
+ * @param isWritable whether the node takes writes after the recovery
+ * @param probe reads what must equal that of an undisturbed run, besides the tree; the nodes have
+ *     stopped by then
+ */
+public record Procedure(
+        String name, Step preparation, Step steps, Step recovery, boolean isWritable, Probe probe) {
+
+    @FunctionalInterface
+    public interface Step {
+        Step NOTHING = machine -> {};
+
+        void on(CrashMachine machine) throws Exception;
+
+        default Step then(Step next) {
+            return machine -> {
+                on(machine);
+                next.on(machine);
+            };
+        }
+    }
+
+    @FunctionalInterface
+    public interface Probe {
+        Object of(CrashMachine machine) throws Exception;
+    }
+
+    /** A procedure after whose crash the node is simply started. */
+    public static Procedure of(String name, Step preparation, Step steps) {
+        return new Procedure(
+                name, preparation, steps, CrashMachine::start, true, machine -> "nothing");
+    }
+
+    public Procedure recoveredBy(Step other) {
+        return new Procedure(name, preparation, steps, other, isWritable, probe);
+    }
+
+    /** The same for a node that has no quorum in the end. */
+    public Procedure endingReadOnly() {
+        return new Procedure(name, preparation, steps, recovery, false, probe);
+    }
+
+    public Procedure comparing(Probe other) {
+        return new Procedure(name, preparation, steps, recovery, isWritable, other);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
