@@ -112,7 +112,8 @@ static void find_descriptor(int thread, int descriptor, struct file *file) {
     struct statx status;
     snprintf(link, sizeof link, descriptor == AT_FDCWD ? "/proc/%d/cwd" : "/proc/%d/fd/%d", thread, descriptor);
     /* Without the flag, this could wait for a FUSE daemon that is held itself. */
-    if (readlink(link, file->path, PATH_MAX) > 0 && statx(AT_FDCWD, link, AT_STATX_DONT_SYNC, STATX_INO, &status) == 0) {
+    if (readlink(link, file->path, PATH_MAX) > 0 &&
+        statx(AT_FDCWD, link, AT_STATX_DONT_SYNC, STATX_INO, &status) == 0) {
         file->inode = status.stx_ino;
     }
 }

@@ -20,8 +20,8 @@ import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.TestSeed;
 
 /**
- * Runs procedures, and checks the recovery from the states that a crash in them leaves. The
- * recovery is traced too, which gives the states of a second crash.
+ * Runs procedures, and checks the recovery from the states that a crash in them leaves. Some
+ * recoveries are traced too, which gives the states of a second crash.
  *
  * <p>A <em>point</em> is a kind of crash before a call on a file, without the numbers in the file's
  * name. Many states have the same point, such as those within one commit of SQLite.
@@ -30,7 +30,7 @@ public final class CrashSearch implements AutoCloseable {
     private static final int FAILURES_MAX = 3;
 
     /** Of the new points of a recovery, so that second crashes follow many first ones. */
-    private static final int SECOND_CRASH_ONE_IN = 30;
+    private static final int SECOND_CRASH_ONE_IN = 20;
 
     /** Files that each start makes anew: those of Chronicle, SQLite's index, and locks. */
     private static final Pattern SCRATCH_FILE =
@@ -39,20 +39,20 @@ public final class CrashSearch implements AutoCloseable {
     /** Which states a search checks. */
     public enum Reach {
         /** One state in forty, which takes some seconds for a procedure. */
-        SAMPLE(false, 40, 100),
+        SAMPLE(false, 40, 1),
         /** Also the first state of each point. */
-        EACH_POINT(true, 40, 10),
-        /** All states of a first crash, and a quarter as many of a second crash. */
-        ALL(false, 1, 4);
+        EACH_POINT(true, 40, 5),
+        /** All states of a first crash, and a larger sample of second crashes. */
+        ALL(false, 1, 15);
 
         private final boolean triesEachPoint;
         private final int firstCrashOneIn;
-        private final int statesForEachSecondCrash;
+        private final int tracedRecoveryCount;
 
-        Reach(boolean triesEachPoint, int firstCrashOneIn, int statesForEachSecondCrash) {
+        Reach(boolean triesEachPoint, int firstCrashOneIn, int tracedRecoveryCount) {
             this.triesEachPoint = triesEachPoint;
             this.firstCrashOneIn = firstCrashOneIn;
-            this.statesForEachSecondCrash = statesForEachSecondCrash;
+            this.tracedRecoveryCount = tracedRecoveryCount;
         }
     }
 
@@ -77,12 +77,10 @@ public final class CrashSearch implements AutoCloseable {
         List<String> failures = new ArrayList<>();
         List<CrashState> chosen = choose(states, reach);
         int secondCount = 0;
-        for (CrashState first : chosen) {
-            if (failures.size() >= FAILURES_MAX) {
-                break;
-            }
+        for (int i = 0; i < chosen.size() && failures.size() < FAILURES_MAX; i++) {
+            CrashState first = chosen.get(i);
             Optional<CrashRecorder.Choice> choice =
-                    secondCount < states.size() / reach.statesForEachSecondCrash
+                    i < reach.tracedRecoveryCount
                             ? Optional.of(secondCrashes(first))
                             : Optional.empty();
             List<CrashState> seconds = check(check, first, choice, "", failures);

@@ -21,7 +21,7 @@ record CrashState(
         Map<String, String> promised,
         Map<String, String> syncedFiles) {
 
-    private static final Pattern NUMBER = Pattern.compile("[0-9a-f-]{36}|[0-9]+");
+    private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{8}-[0-9a-f-]{27}|[0-9]+");
 
     /** Two states with the same key are the same to the next process. */
     record Key(boolean isSameBoot, List<DiskImage.Shape> files) {}
