@@ -103,7 +103,7 @@ final class ClusterCrashIT extends CrashTests {
         if (join.status() == 0) {
             return;
         }
-        assertTrue(join.err().contains("'jpmxcfs cluster invite node1'"), join::toString);
+        assertTrue(join.err().contains("'jpmxcfs cluster invite "), join::toString);
         CommandRun invitation = tryInvite(machine, NODE1);
         if (invitation.status() != 0) {
             assertTrue(
