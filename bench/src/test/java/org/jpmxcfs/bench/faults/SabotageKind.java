@@ -501,7 +501,7 @@ enum SabotageKind {
     FOUND_ENTRIES_NOT_SYNCED(
             "what a killed writer has left counts as synced",
             "own rule",
-            "log.chronicle.ChronicleJournal",
+            "log.chronicle.SegmentLifecycle",
             "sync.segmentBegun(syncedIndex);",
             "",
             JournalScenario.POWER_CUT,
@@ -510,7 +510,7 @@ enum SabotageKind {
     FOUND_VOTE_NOT_SYNCED(
             "a vote counts whose sync a kill has interrupted",
             "own rule",
-            "log.chronicle.ChronicleJournal",
+            "log.chronicle.SegmentLifecycle",
             "found.records.endsWithBallot()",
             "false",
             JournalScenario.POWER_CUT,
