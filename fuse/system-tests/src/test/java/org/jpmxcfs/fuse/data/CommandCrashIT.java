@@ -48,7 +48,7 @@ final class CommandCrashIT extends CrashTests {
     }
 
     private static void export(CrashMachine machine) throws Exception {
-        machine.run("db", "export", machine.outside("export.db").toString());
+        machine.run("db", "export", machine.outside("export.db").toString(), NODE1.dataDirOption());
         writeAfterBackup(machine);
     }
 
