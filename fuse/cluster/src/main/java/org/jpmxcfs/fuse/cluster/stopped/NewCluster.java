@@ -48,7 +48,7 @@ public final class NewCluster {
         ClusterIdentity identity;
         long last;
         // The tree is changed first. After an interruption the directory cluster/ is missing, so
-        // the node is read-only until the command is repeated.
+        // the node is read-only until 'cluster create' is repeated, or 'cluster leave' has run.
         try (StoppedNode stopped = StoppedNode.open(directory, notices)) {
             SequencedFiles tree = stopped.files();
             identity =
@@ -86,7 +86,7 @@ public final class NewCluster {
         CorosyncConf conf =
                 alone(present.filter(file -> isRecovery).orElse(new byte[0]), clusterName, self)
                         .withFurtherAddresses(self.name(), furtherAddresses);
-        // The very file that this call writes is left by an interrupted creation.
+        // An interrupted creation leaves exactly the file that this call writes.
         if (present.isPresent() && !isRecovery && !Arrays.equals(present.get(), conf.toBytes())) {
             throw new UserException(
                     "the tree has a corosync.conf, so this node belongs to a cluster; first leave that cluster with 'jpmxcfs cluster leave --to-local'");

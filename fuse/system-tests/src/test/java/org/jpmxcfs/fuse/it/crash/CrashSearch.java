@@ -32,7 +32,7 @@ public final class CrashSearch implements AutoCloseable {
     /** Of the new points of a recovery, so that second crashes follow many first ones. */
     private static final int SECOND_CRASH_ONE_IN = 20;
 
-    /** Files that each start makes anew: those of Chronicle, SQLite's index, and locks. */
+    /** Files that each start recreates: those of Chronicle, SQLite's index, and locks. */
     private static final Pattern SCRATCH_FILE =
             Pattern.compile("/[.]queue|-shm$|lockfile$|[.]in-use$|[.]readers$");
 

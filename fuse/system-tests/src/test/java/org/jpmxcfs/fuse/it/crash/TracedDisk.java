@@ -34,6 +34,8 @@ final class TracedDisk {
     private static final Map<String, String> MOUNTS =
             Map.of("/var/lib", "lib", "/etc/corosync", "etc", "/run", VOLATILE);
 
+    private static final int READINGS_MAX = 10_000;
+
     enum Crash {
         /** The kernel keeps all that the processes have written. */
         KILL,
@@ -159,7 +161,7 @@ final class TracedDisk {
      */
     private static <T> T whenSteady(Reading<T> reading) throws IOException {
         Optional<T> previous = Optional.empty();
-        while (true) {
+        for (int i = 0; i < READINGS_MAX; i++) {
             try {
                 Optional<T> present = Optional.of(reading.run());
                 if (present.equals(previous)) {
@@ -170,5 +172,7 @@ final class TracedDisk {
                 previous = Optional.empty();
             }
         }
+        throw new IOException(
+                "the files have changed during each of " + READINGS_MAX + " readings");
     }
 }
