@@ -388,12 +388,7 @@ public final class Recovery {
     /** Records the database's tree in the journal, for the reason that a verdict gives. */
     private void importChanged(DataVerdict cause) throws IOException {
         Path database = data.database();
-        String reason =
-                cause.isDatabaseAhead()
-                        ? "newer than the damaged journal"
-                        : cause.isOlderCopy()
-                                ? "replaced by an older copy"
-                                : "changed by another program";
+        String reason = reasonToImport(cause);
         try (DatabaseReader changed = DatabaseReader.openEdited(database)) {
             List<String> leftOut = new ArrayList<>();
             Tree wanted = changed.loadEdited(leftOut);
@@ -425,6 +420,19 @@ public final class Recovery {
             notices.accept(database + " was " + reason + ": " + changes + kept);
             leftOut.forEach(line -> notices.accept(database + ": " + line));
         }
+    }
+
+    private String reasonToImport(DataVerdict cause) {
+        if (cause.isDatabaseAhead()) {
+            return "newer than the damaged journal";
+        }
+        if (cause.isOlderCopy()) {
+            return "replaced by an older copy";
+        }
+        // It is that of another node, or an interrupted repair has detached it from the journal.
+        return examination.origin().kind() == Kind.OURS
+                ? "not the database of this journal"
+                : "changed by another program";
     }
 
     /** Does what {@code db import} does with the database. */

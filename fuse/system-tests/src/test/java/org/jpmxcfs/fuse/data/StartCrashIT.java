@@ -73,9 +73,7 @@ final class StartCrashIT extends CrashTests {
                 start("a damaged journal", this::damageJournal)
                         .recoveredBy(StartCrashIT::startAndRepair),
                 start("a missing middle segment", this::loseMiddleSegment),
-                // A known defect: a repeated start names the wrong reason for the same import.
-                start("a missing newest segment", StartCrashIT::loseNewestSegment)
-                        .tolerating("another program"),
+                start("a missing newest segment", StartCrashIT::loseNewestSegment),
                 start("an unpacked backup", StartCrashIT::unpackBackup),
                 start("half an entry", StartCrashIT::leaveHalfAnEntry));
     }

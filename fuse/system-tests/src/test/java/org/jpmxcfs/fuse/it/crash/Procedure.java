@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.it.crash;
 
-import java.util.Set;
-
 /**
  * Something that a node or its administrator does, and what follows after a crash in it. Begin with
  * {@link #of}.
@@ -13,16 +11,9 @@ import java.util.Set;
  * @param isWritable whether the node takes writes after the recovery
  * @param probe reads what must equal that of an undisturbed run, besides the tree; the nodes have
  *     stopped by then
- * @param toleratedClaims false claims in messages that do not fail the test
  */
 public record Procedure(
-        String name,
-        Step preparation,
-        Step steps,
-        Step recovery,
-        boolean isWritable,
-        Probe probe,
-        Set<String> toleratedClaims) {
+        String name, Step preparation, Step steps, Step recovery, boolean isWritable, Probe probe) {
 
     @FunctionalInterface
     public interface Step {
@@ -46,31 +37,20 @@ public record Procedure(
     /** A procedure after whose crash the node is simply started. */
     public static Procedure of(String name, Step preparation, Step steps) {
         return new Procedure(
-                name,
-                preparation,
-                steps,
-                CrashMachine::start,
-                true,
-                machine -> "nothing",
-                Set.of());
+                name, preparation, steps, CrashMachine::start, true, machine -> "nothing");
     }
 
     public Procedure recoveredBy(Step other) {
-        return new Procedure(name, preparation, steps, other, isWritable, probe, toleratedClaims);
+        return new Procedure(name, preparation, steps, other, isWritable, probe);
     }
 
     /** The same for a node that has no quorum in the end. */
     public Procedure endingReadOnly() {
-        return new Procedure(name, preparation, steps, recovery, false, probe, toleratedClaims);
+        return new Procedure(name, preparation, steps, recovery, false, probe);
     }
 
     public Procedure comparing(Probe other) {
-        return new Procedure(
-                name, preparation, steps, recovery, isWritable, other, toleratedClaims);
-    }
-
-    public Procedure tolerating(String claim) {
-        return new Procedure(name, preparation, steps, recovery, isWritable, probe, Set.of(claim));
+        return new Procedure(name, preparation, steps, recovery, isWritable, other);
     }
 
     @Override

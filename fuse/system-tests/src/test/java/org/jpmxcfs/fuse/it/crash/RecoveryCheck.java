@@ -70,7 +70,6 @@ final class RecoveryCheck {
         assertEquals(undisturbed, examineAndStop());
         Set<String> falseClaims = claimsSince(logPosition);
         falseClaims.removeAll(trueClaims);
-        falseClaims.removeAll(procedure.toleratedClaims());
         assertEquals(Set.of(), falseClaims, "claims that the undisturbed run does not make");
         return states;
     }
