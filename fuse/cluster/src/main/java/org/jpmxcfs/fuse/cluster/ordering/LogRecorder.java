@@ -27,7 +27,9 @@ import org.jpmxcfs.materializer.views.LogLine;
  * and a crash at any point repeats no line.
  *
  * <p>Each daemon numbers its lines from 1, so a jump in the uids of a node is a gap of known size.
- * A ring without any recorded line is a possible gap. Both are recorded as lines. One thread.
+ * A ring without any recorded line is a possible gap. So is a line with unknown predecessors, until
+ * a ring has reached back to the lines of the previous process: the ring of a rebooted node gets
+ * those only with its first merge. Gaps are recorded as lines. One thread.
  */
 public final class LogRecorder {
     /** More than a ring holds. A restarted daemon gets recorded lines back from other nodes. */
@@ -48,6 +50,7 @@ public final class LogRecorder {
     private final Map<Id, List<String>> unmatched = new HashMap<>(); // stored before the start
     private final long forgottenSeconds; // the tree has dropped lines up to this time; or -1
     private final boolean hasEarlierLines;
+    private boolean isDetached; // neither a line nor a gap connects this process with the previous
 
     /** Appends a line to the journal. */
     @FunctionalInterface
@@ -71,7 +74,11 @@ public final class LogRecorder {
      *
      * @param missingCount the lines of its node that are missing before it; -1 if unknown
      */
-    private record Fresh(LogLine line, long missingCount) {}
+    private record Fresh(LogLine line, long missingCount) {
+        boolean hasUnknownPredecessors() {
+            return missingCount < 0 && line.uid() > 1;
+        }
+    }
 
     /**
      * Continues after the stored lines.
@@ -92,6 +99,7 @@ public final class LogRecorder {
             }
         }
         hasEarlierLines = !unmatched.isEmpty();
+        isDetached = hasEarlierLines;
         boolean hasDropped = stored.droppedThrough() > 0 && !lines.isEmpty();
         forgottenSeconds = hasDropped ? lines.get(lines.size() - 1).timeSeconds() : -1;
     }
@@ -120,9 +128,11 @@ public final class LogRecorder {
 
     /** Whether the newest lines of the ring, oldest first, follow the recorded ones directly. */
     public boolean isContinuedBy(List<LogLine> newest) {
-        return !newest.isEmpty()
-                && known.contains(Id.of(newest.get(0)))
-                && freshLinesOf(newest).stream().allMatch(fresh -> fresh.missingCount <= 0);
+        if (newest.isEmpty() || !known.contains(Id.of(newest.get(0)))) {
+            return false;
+        }
+        List<Fresh> fresh = freshLinesOf(newest);
+        return fresh.stream().allMatch(line -> line.missingCount <= 0) && !mayFollowStop(fresh);
     }
 
     /**
@@ -143,11 +153,20 @@ public final class LogRecorder {
         recognizeStored(ring);
         List<Fresh> fresh = freshLinesOf(ring);
         boolean isSeamless = isWatched && !ring.isEmpty() && ring.get(0).uid() == 1;
-        if (!fresh.isEmpty() && !append(fresh, !isSeamless && mayFollowGap(ring, fresh.get(0)))) {
-            return false;
+        if (!fresh.isEmpty()) {
+            boolean isDoubtful =
+                    mayFollowStop(fresh) || (!isSeamless && mayFollowGap(ring, fresh.get(0)));
+            if (!append(fresh, isDoubtful)) {
+                return false;
+            }
         }
         ring.stream().filter(isCopied).forEach(line -> lastUids.put(line.node(), line.uid()));
         return true;
+    }
+
+    /** Whether lines may have been dropped from the ring while no process recorded it. */
+    private boolean mayFollowStop(List<Fresh> lines) {
+        return isDetached && lines.stream().anyMatch(Fresh::hasUnknownPredecessors);
     }
 
     private boolean mayFollowGap(List<LogLine> ring, Fresh first) {
@@ -166,6 +185,7 @@ public final class LogRecorder {
         if (mayFollowGap && !appendGap(lines.get(0).line, POSSIBLE_GAP)) {
             return false;
         }
+        isDetached &= !mayFollowGap;
         TextRemoval redactions = RedactedEntries.of(data).texts(); // the ring keeps all texts
         for (Fresh fresh : lines) {
             LogLine line = fresh.line;
@@ -220,6 +240,7 @@ public final class LogRecorder {
                 lastStored = i;
             } else if (takeMatch(line)) {
                 lastStored = i;
+                isDetached = false;
                 remember(line);
             }
         }

@@ -15,15 +15,20 @@ import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
 import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogCopierTest {
     @TempDir private Path mount;
     private final List<String> ring = new ArrayList<>(); // the newest first
     private final List<String> recorded = new ArrayList<>();
+    private final ClusterLog stored = new ClusterLog();
     private boolean hasIpc = true;
     private int dumpCount;
     private long nanos;
@@ -31,15 +36,20 @@ class LogCopierTest {
 
     @BeforeEach
     void copySixtyLines() throws IOException {
+        startObserver();
+        logAndCopy(60);
+    }
+
+    private void startObserver() {
         LogRecorder recorder =
-                new LogRecorder(
-                        new DataDirectory(mount),
-                        new ClusterLog(),
-                        line -> true,
-                        (seconds, line) -> recorded.add(line.text()));
+                new LogRecorder(new DataDirectory(mount), stored, line -> true, this::append);
         UnsharedLines unshared = new UnsharedLines("node1", ClusterLog::new, line -> fail());
         copier = new LogCopier(new PeerLog(mount), this::dumpAll, recorder, unshared, () -> nanos);
-        logAndCopy(60);
+    }
+
+    private boolean append(long seconds, LogMessage line) {
+        stored.append(new Entry(recorded.size() + 1, 0, 0, 0, seconds * 1000, line), line);
+        return recorded.add(line.text());
     }
 
     private byte[] dumpAll() throws IOException {
@@ -143,6 +153,48 @@ class LogCopierTest {
         logAndCopy(0);
 
         assertTrue(recorded.get(60).startsWith("lines may be missing"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // The lines that the node logs before it joins, the first uid of node2 in the merged ring,
+        // whether that ring has the lines from before the reboot, and the number of markers.
+        "0, 750, false, 1",
+        "1, 750, false, 1",
+        "70, 750, false, 1",
+        "0, 750, true, 0",
+        "70, 750, true, 0",
+        "0, 1, false, 0",
+        "70, 1, false, 0"
+    })
+    void aRebootIsAGapIfTheFirstMergeNeitherReachesBackNorBeginsAnew(
+            int ownCount, int firstUid, boolean reachesBack, long markerCount) throws IOException {
+        // given a node that is alone for a while after its reboot
+        startObserver();
+        copier.resumeAfterPlannedStop();
+        List<String> former = restartPmxcfs();
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        logAndCopy(0);
+        for (int uid = 2; uid < 2 + ownCount; uid++) {
+            ring.add(0, line("node1", uid, "own").replace("1800000000", "1800000009"));
+            logAndCopy(0);
+        }
+
+        // when the merge inserts older lines, and node2 logs another
+        int older = ring.size();
+        for (int uid = firstUid; uid < firstUid + 100; uid++) {
+            ring.add(older, line("node2", uid, "login " + uid));
+        }
+        ring.addAll(reachesBack ? former : List.of());
+        ring.add(0, line("node2", firstUid + 100, "newest"));
+        logAndCopy(0);
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        logAndCopy(0);
+
+        // then
+        List<String> markers = recorded.stream().filter(text -> text.contains("missing")).toList();
+        assertEquals(markerCount, markers.size(), markers::toString);
+        assertEquals(60 + 1 + ownCount + 101 + markerCount, recorded.size());
     }
 
     @Test
