@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An observer beside a program that writes the database as pmxcfs does. */
 class ObservedNodeTest {
@@ -217,6 +219,36 @@ class ObservedNodeTest {
         assertEquals(
                 2, steps.lines().filter(line -> line.contains(PlannedStop.REASON)).count(), steps);
         assertTrue(steps.contains("several changes at once"), steps);
+    }
+
+    /** The observer sees the new log before, during or after the merge that is its first write. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void shouldBlameNoOtherProgramForTheMergeAfterAStartOfPmxcfs(boolean isReboot)
+            throws Exception {
+        for (int delayMicros = 0; delayMicros < 8_000; delayMicros += 400) {
+            // given
+            long merged = peer.create(0, "merged");
+            awaitEquality();
+            peer.close();
+            if (isReboot) {
+                observer.close();
+                PlannedStop.note(node.data(), Instant.now());
+                begin();
+            }
+
+            // when
+            peer = new PeerDatabase(database, WRITER);
+            LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(delayMicros));
+            peer.jump(peer.version() + 5, merged);
+            awaitEquality();
+        }
+
+        // then
+        String steps = history("--steps", "--all");
+        String reason = isReboot ? PlannedStop.REASON : "several changes at once";
+        assertEquals(20, steps.lines().filter(line -> line.contains(reason)).count(), steps);
     }
 
     @Test

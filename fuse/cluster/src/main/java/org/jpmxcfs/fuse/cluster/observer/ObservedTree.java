@@ -73,7 +73,7 @@ final class ObservedTree implements AutoCloseable {
     private final Deque<Pending> ahead = new ArrayDeque<>(); // read before they could be applied
     private String gap; // why the tree may differ from the database; null while it does not
 
-    private String mergeReason = MERGE;
+    private boolean isResuming; // no ordinary change has followed a planned stop yet
 
     private record Pending(Commit commit, Arrival arrival) {}
 
@@ -119,7 +119,7 @@ final class ObservedTree implements AutoCloseable {
         }
         applyAll();
         if (reader.wasInterrupted()) {
-            compare("edited by another program, or while pmxcfs restarted");
+            compare(unlessResuming("edited by another program, or while pmxcfs restarted"));
         } else if (System.nanoTime() - comparedNanos > COMPARISON_NANOS) {
             compare("found by the hourly comparison");
         }
@@ -138,11 +138,15 @@ final class ObservedTree implements AutoCloseable {
     }
 
     private void applyNext() throws IOException {
-        gap = mergeReason; // unless this one is applied
+        gap = unlessResuming(MERGE); // unless this one is applied
         if (apply(ahead.remove())) {
             gap = null;
-            mergeReason = MERGE;
+            isResuming = false;
         }
+    }
+
+    private String unlessResuming(String reason) {
+        return isResuming ? PlannedStop.REASON : reason;
     }
 
     /**
@@ -150,7 +154,7 @@ final class ObservedTree implements AutoCloseable {
      */
     synchronized void resumeAfterPlannedStop() {
         gap = PlannedStop.REASON;
-        mergeReason = PlannedStop.REASON;
+        isResuming = true;
     }
 
     /** Changes from here on may not be seen. */
@@ -231,9 +235,11 @@ final class ObservedTree implements AutoCloseable {
                     ahead.remove();
                 }
             }
-            takeOverClaimed(wanted, reason);
+            // A merge that has come just before the copy explains the difference.
+            String cause = Objects.requireNonNullElse(gap, reason);
+            takeOverClaimed(wanted, cause);
             DatabaseImport rest = new DatabaseImport(journal, materializer, clock);
-            if (!rest.importTree(wanted, 0, reason).difference().isEmpty()) {
+            if (!rest.importTree(wanted, 0, cause).difference().isEmpty()) {
                 ledger.treeReplaced();
             }
         }
