@@ -11,7 +11,7 @@ import org.jpmxcfs.log.util.FileTree;
 
 /**
  * The stop of an observer for a reboot or a restart. The observer leaves a note for its next start,
- * whose gap then raises no alarm unless a setting differs.
+ * whose gap then raises no alarm if it is short, and no setting was written.
  */
 public final class PlannedStop {
     /** The reason in the transfers that end such a gap. It is stored, so it must not change. */
@@ -29,8 +29,14 @@ public final class PlannedStop {
         Files.setLastModifiedTime(Files.createFile(note, FileTree.OWNER_FILE), FileTime.from(now));
     }
 
-    /** Deletes the note. Returns whether there was one, and pmxcfs has not run long since then. */
-    public static boolean take(DataDirectory data, Instant pmxcfsStart, Instant now)
+    /**
+     * Deletes the note. Returns whether there was one, and pmxcfs has not run long since then.
+     *
+     * @param databaseWritten the modification time of pmxcfs's database. A stop of pmxcfs writes
+     *     that file, so the time reveals a run between the note and the present run.
+     */
+    public static boolean take(
+            DataDirectory data, Instant databaseWritten, Instant pmxcfsStart, Instant now)
             throws IOException {
         Instant stop;
         try {
@@ -39,7 +45,10 @@ public final class PlannedStop {
             return false;
         }
         Files.delete(data.plannedStopNote());
-        Instant unobservedSince = stop.isAfter(pmxcfsStart) ? stop : pmxcfsStart;
+        boolean hasRunBetween =
+                databaseWritten.isAfter(stop.plus(UNOBSERVED_MAX))
+                        && databaseWritten.isBefore(pmxcfsStart);
+        Instant unobservedSince = hasRunBetween || stop.isAfter(pmxcfsStart) ? stop : pmxcfsStart;
         return Duration.between(unobservedSince, now).abs().compareTo(UNOBSERVED_MAX) <= 0;
     }
 }

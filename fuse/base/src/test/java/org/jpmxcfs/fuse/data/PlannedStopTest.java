@@ -15,20 +15,29 @@ class PlannedStopTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Seconds since the observer's stop, and since the start of pmxcfs.
-        "20, 86400, true",
-        "86400, 20, true",
-        "3600, 3000, false",
-        "3600, 86400, false",
-        "-3600, 86400, false"
+        // Seconds since the observer's stop, the last write of the database, and pmxcfs's start.
+        "20, 30, 86400, true",
+        "86400, 86399, 20, true",
+        "86400, 10, 20, true",
+        "604800, 200, 20, false",
+        "3600, 3599, 3000, false",
+        "3600, 10, 86400, false",
+        "-3600, 10, 86400, false"
     })
     void shouldCountOnceAndOnlyIfPmxcfsHasNotRunLongWithoutAnObserver(
-            long stopSeconds, long startSeconds, boolean isPlanned, @TempDir Path directory)
+            long stopSeconds,
+            long writeSeconds,
+            long startSeconds,
+            boolean isPlanned,
+            @TempDir Path directory)
             throws IOException {
         DataDirectory data = new DataDirectory(directory);
         PlannedStop.note(data, NOW.minusSeconds(stopSeconds));
 
-        assertEquals(isPlanned, PlannedStop.take(data, NOW.minusSeconds(startSeconds), NOW));
-        assertFalse(PlannedStop.take(data, NOW, NOW));
+        assertEquals(
+                isPlanned,
+                PlannedStop.take(
+                        data, NOW.minusSeconds(writeSeconds), NOW.minusSeconds(startSeconds), NOW));
+        assertFalse(PlannedStop.take(data, NOW, NOW, NOW));
     }
 }

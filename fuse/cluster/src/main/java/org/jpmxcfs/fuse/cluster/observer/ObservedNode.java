@@ -182,7 +182,8 @@ public final class ObservedNode implements Ordering, Sequencer {
                         StandardWatchEventKinds.ENTRY_CREATE,
                         StandardWatchEventKinds.ENTRY_MODIFY);
         Instant now = Instant.now();
-        if (PlannedStop.take(data, comparison.startOfPmxcfs().orElse(now), now)) {
+        Instant written = Instant.ofEpochMilli(database.toFile().lastModified());
+        if (PlannedStop.take(data, written, comparison.startOfPmxcfs().orElse(now), now)) {
             observed.resumeAfterPlannedStop();
             logCopier.resumeAfterPlannedStop();
         }
