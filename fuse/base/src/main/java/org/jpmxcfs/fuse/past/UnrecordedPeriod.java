@@ -1,21 +1,27 @@
 package org.jpmxcfs.fuse.past;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -26,22 +32,30 @@ import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /**
- * A gap of the history, as seen from a time within it. It begins with the last recorded write, and
- * ends with the state transfers that stand for the missing writes.
+ * A gap of the history. It begins with the last recorded write, and ends with the state transfers
+ * that stand for the missing writes. The only place that decides what a gap may have hidden.
  *
  * @param toMillis empty if the gap lasts until now
  * @param interruption why the node does not record now; empty for a gap that has ended
+ * @param isPlanned whether all its state transfers follow a {@link PlannedStop}
  * @param changedPaths the configuration that is known to have changed within the gap
  * @param doubtfulPaths all paths that differ after the gap, or are not proven to be the same
+ * @param writtenSettings the files of settings among the doubtful paths, in order. Such a file may
+ *     have its former content again, and so hide a change that was taken back.
  * @param unchangedFiles the files that have had one version throughout the gap
  */
-record UnrecordedPeriod(
+public record UnrecordedPeriod(
         long fromMillis,
         OptionalLong toMillis,
         Optional<String> interruption,
+        boolean isPlanned,
         List<String> changedPaths,
         Set<String> doubtfulPaths,
+        List<String> writtenSettings,
         Set<String> unchangedFiles) {
+
+    /** Enough for the firmware of a server, and for the stop of its guests. */
+    private static final Duration REBOOT_MAX = Duration.ofMinutes(15);
 
     /** The gap that contains a time, whose last entry has this index; empty if there is none. */
     static Optional<UnrecordedPeriod> at(
@@ -87,8 +101,10 @@ record UnrecordedPeriod(
                     replayer.tree().root().mtime() * 1_000,
                     OptionalLong.empty(),
                     Optional.of(interruption),
+                    false,
                     List.of(),
                     Set.of(),
+                    List.of(),
                     Set.of());
         }
     }
@@ -98,10 +114,14 @@ record UnrecordedPeriod(
         return entry.mutation() instanceof Mutation.Rename || entry.mutation().at() != null;
     }
 
-    /** An observer makes one transfer for each known author, so all up to the next write count. */
-    private static Optional<UnrecordedPeriod> ofTransfersAfter(Timeline timeline, long index)
+    /**
+     * The gap of the state transfers that end after an entry; empty if a write comes first. An
+     * observer makes one transfer for each known author, so all up to the next write count.
+     */
+    public static Optional<UnrecordedPeriod> ofTransfersAfter(Timeline timeline, long index)
             throws IOException {
         try (Replayer replayer = timeline.at(index, ProgressListener.NONE)) {
+            Outline before = Outline.of(replayer.tree());
             List<PathChange> transfers = new ArrayList<>();
             long fromMillis = 0;
             long version = 0; // after the newest transfer
@@ -121,16 +141,12 @@ record UnrecordedPeriod(
             }
             return transfers.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(of(fromMillis, transfers, replayer.tree()));
+                    : Optional.of(of(fromMillis, before, transfers, replayer.tree()));
         }
     }
 
-    private static UnrecordedPeriod of(long fromMillis, List<PathChange> transfers, Tree after) {
-        Set<String> unchanged =
-                after.entries().stream()
-                        .filter(node -> !node.isDirectory())
-                        .map(file -> after.pathOf(file.inode()))
-                        .collect(Collectors.toCollection(HashSet::new));
+    private static UnrecordedPeriod of(
+            long fromMillis, Outline before, List<PathChange> transfers, Tree after) {
         SortedSet<String> changed = new TreeSet<>();
         Set<String> doubtful = new HashSet<>();
         for (PathChange transfer : transfers) {
@@ -141,15 +157,52 @@ record UnrecordedPeriod(
                 changed.addAll(summary.configurationPaths());
             }
         }
+        Outline now = Outline.of(after);
+        Set<String> unchanged = new HashSet<>(now.files);
         unchanged.removeAll(doubtful);
-        long toMillis = transfers.get(transfers.size() - 1).timeMillis();
         return new UnrecordedPeriod(
                 fromMillis,
-                OptionalLong.of(toMillis),
+                OptionalLong.of(transfers.get(transfers.size() - 1).timeMillis()),
                 Optional.empty(),
+                transfers.stream()
+                        .map(transfer -> transfer.takeover().begun().reason())
+                        .allMatch(reason -> reason.startsWith(PlannedStop.REASON)),
                 List.copyOf(changed),
                 doubtful,
+                doubtful.stream().filter(path -> isSetting(path, before, now)).sorted().toList(),
                 unchanged);
+    }
+
+    /**
+     * Whether a write of a path may have changed a setting. Proxmox saves some of the files that it
+     * generates again at each boot, so those count only if their content differs.
+     */
+    private static boolean isSetting(String path, Outline before, Outline after) {
+        if (BackgroundPaths.isAny(path) || AtomicWrites.isTemporary(path)) {
+            return false;
+        }
+        return BackgroundPaths.isState(path)
+                ? !Objects.equals(before.generated.get(path), after.generated.get(path))
+                : before.files.contains(path) || after.files.contains(path);
+    }
+
+    /** The paths of all files of a tree, and the contents of those that Proxmox generates. */
+    private record Outline(Set<String> files, Map<String, ByteBuffer> generated) {
+        static Outline of(Tree tree) {
+            Outline outline = new Outline(new HashSet<>(), new HashMap<>());
+            for (Attributes node : tree.entries()) {
+                if (node.isDirectory()) {
+                    continue;
+                }
+                String path = tree.pathOf(node.inode());
+                outline.files.add(path);
+                if (BackgroundPaths.isState(path) && !BackgroundPaths.isAny(path)) {
+                    byte[] content = tree.content(node.inode()).toBytes();
+                    outline.generated.put(path, ByteBuffer.wrap(content));
+                }
+            }
+            return outline;
+        }
     }
 
     /** Whether some of these files have existed throughout the gap, and none has changed. */
@@ -157,11 +210,16 @@ record UnrecordedPeriod(
         return unchangedFiles.stream().anyMatch(files) && doubtfulPaths.stream().noneMatch(files);
     }
 
-    /** Whether it has ended, and only the state of services differs after it. */
+    /** Whether it has ended, and no file of settings was written within it. */
     boolean hasKeptAllSettings() {
-        return toMillis.isPresent()
-                && doubtfulPaths.stream()
-                        .allMatch(path -> path.isEmpty() || BackgroundPaths.isAny(path));
+        return toMillis.isPresent() && writtenSettings.isEmpty();
+    }
+
+    /** Whether it deserves no mail: it is of a short reboot or restart, and kept all settings. */
+    public boolean isQuiet() {
+        return isPlanned
+                && hasKeptAllSettings()
+                && Math.abs(toMillis.getAsLong() - fromMillis) <= REBOOT_MAX.toMillis();
     }
 
     /** Such as {@code not recorded from TIME to TIME}. */

@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.past.DurationText;
+import org.jpmxcfs.fuse.past.UnrecordedPeriod;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.util.Plural;
@@ -47,8 +48,9 @@ final class AlertText {
     private final Map<ChangeMark, Long> changeCounts = new EnumMap<>(ChangeMark.class);
     private final List<String> gaps = new ArrayList<>();
     private long unrecordedSeconds; // of the gaps that a takeover has ended
-    private int harmlessGapCount; // those after which no setting differs
+    private int harmlessGapCount; // those in which no setting was written
     private boolean hasGapWithDifference;
+    private boolean hasGapWithWrite;
     private boolean hasLogGap;
 
     AlertText(String node, Set<ChangeMark> wanted, ZoneId zone) {
@@ -96,19 +98,28 @@ final class AlertText {
             return;
         }
         // A gap ends with one takeover for each known author, and has its line with the last one.
-        if (gap.isPresent() && gap.get().lastIndex() == number && !history.isHarmless(gap.get())) {
-            addGap(gap.get(), change, history.objectsChangedIn(gap.get()));
+        if (gap.isPresent() && gap.get().lastIndex() == number) {
+            Optional<UnrecordedPeriod> period = history.periodOf(gap.get());
+            if (period.filter(UnrecordedPeriod::isQuiet).isEmpty()) {
+                addGap(gap.get(), change, history.objectsChangedIn(gap.get()), period);
+            }
         }
         add(change);
     }
 
-    private void addGap(Coverage.Gap gap, Change takeover, Set<String> differing) {
+    private void addGap(
+            Coverage.Gap gap,
+            Change takeover,
+            Set<String> differing,
+            Optional<UnrecordedPeriod> period) {
         long seconds = gap.isStart() ? 0 : Math.max(1, (gap.toMillis() - gap.fromMillis()) / 1_000);
+        String written = period.map(ChangeLines::writtenFiles).orElse("");
         unrecordedSeconds += seconds;
-        harmlessGapCount += differing.isEmpty() ? 1 : 0;
+        harmlessGapCount += differing.isEmpty() && written.isEmpty() ? 1 : 0;
         hasGapWithDifference |= !differing.isEmpty();
+        hasGapWithWrite |= !written.isEmpty();
         gaps.add(
-                "%s%s: %s; %s"
+                "%s%s: %s; %s%s"
                         .formatted(
                                 gap.words(zone),
                                 seconds == 0 ? "" : " (" + DurationText.format(seconds) + ")",
@@ -119,8 +130,8 @@ final class AlertText {
                                                 .formatted(
                                                         Plural.of(differing.size(), "object"),
                                                         Printable.line(
-                                                                ChangeLines.firstNames(
-                                                                        differing)))));
+                                                                ChangeLines.firstNames(differing))),
+                                written));
     }
 
     /** A change on which the code fails is a gap, so that it blocks no later alert. */
@@ -234,6 +245,11 @@ final class AlertText {
         String place = "On " + Printable.line(node);
         if (!changeCounts.isEmpty() || hasGapWithDifference) {
             lines.add(place + ", 'jpmxcfs history -p' shows the differences.");
+        }
+        if (hasGapWithWrite) {
+            lines.add(
+                    "A change may have been taken back within a gap. On a node that recorded"
+                            + " meanwhile, 'jpmxcfs history FILE' shows each change.");
         }
         if (hasLogGap) {
             lines.add(place + ", 'jpmxcfs log' shows the lines before and after the gap.");

@@ -10,13 +10,17 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.past.UnrecordedPeriod;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * The changes in a mail. Repeats by one author become one line with a count, so that a busy script
@@ -27,6 +31,7 @@ final class ChangeLines {
     private static final int LISTED_MAX = 20;
 
     private static final int OBJECTS_MAX = 5;
+    private static final int FILES_MAX = 12;
 
     /**
      * What the repeats of a change have in common.
@@ -89,8 +94,27 @@ final class ChangeLines {
 
     /** The first few names of some objects, for one line. */
     static String firstNames(Set<String> objects) {
-        return objects.stream().limit(OBJECTS_MAX).collect(Collectors.joining(", "))
-                + (objects.size() > OBJECTS_MAX ? ", ..." : "");
+        return firstNames(objects, OBJECTS_MAX);
+    }
+
+    private static String firstNames(Set<String> names, int countMax) {
+        return names.stream().limit(countMax).collect(Collectors.joining(", "))
+                + (names.size() > countMax ? ", ..." : "");
+    }
+
+    /**
+     * The end of a gap's line, which names its files of settings; empty if it has none. Guests come
+     * last, because a backup writes the file of each.
+     */
+    static String writtenFiles(UnrecordedPeriod gap) {
+        Set<String> files = new LinkedHashSet<>();
+        gap.writtenSettings().stream()
+                .sorted(Comparator.comparing(path -> GuestPath.parse(path) != null))
+                .forEach(path -> files.add(Printable.path(path)));
+        return files.isEmpty()
+                ? ""
+                : "; %s written: %s"
+                        .formatted(Plural.of(files.size(), "file"), firstNames(files, FILES_MAX));
     }
 
     void add(Change change) {

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.UnrecordedPeriod;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.log.util.Plural;
 
@@ -34,7 +35,7 @@ final class Digest {
     private final List<ConfigFault> faults;
     private final List<ConfigFault> newFaults;
     private final ChangeLines changeLines;
-    private final List<Coverage.Gap> gaps = new ArrayList<>();
+    private final List<String> gaps = new ArrayList<>();
     private long changeCount;
 
     /** A digest of the present findings, which has no changes until they are {@link #read}. */
@@ -64,8 +65,9 @@ final class Digest {
                         ChangeFilter.ALL.path());
         ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, period);
         for (Coverage.Gap gap : history.view().coverage().gaps(query)) {
-            if (!history.isHarmless(gap)) {
-                gaps.add(gap);
+            Optional<UnrecordedPeriod> unrecorded = history.periodOf(gap);
+            if (unrecorded.filter(UnrecordedPeriod::isQuiet).isEmpty()) {
+                gaps.add(gap.words(zone) + unrecorded.map(ChangeLines::writtenFiles).orElse(""));
             }
         }
         history.forEachChange(query, this::add);
@@ -112,7 +114,7 @@ final class Digest {
         }
         if (!gaps.isEmpty()) {
             lines.addAll(List.of("Gaps in this node's history:", ""));
-            gaps.stream().limit(LINES_MAX).forEach(gap -> lines.add("  " + gap.words(zone)));
+            gaps.stream().limit(LINES_MAX).forEach(gap -> lines.add("  " + gap));
             addRest(lines, gaps.size());
         }
         if (changeCount > 0) {

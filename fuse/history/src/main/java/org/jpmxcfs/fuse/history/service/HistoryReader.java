@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
-import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Comparison;
@@ -42,9 +41,9 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.past.RecordingCheck;
+import org.jpmxcfs.fuse.past.UnrecordedPeriod;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PastFiles;
 import org.jpmxcfs.materializer.history.PathVersion;
@@ -54,12 +53,15 @@ import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.materializer.views.LogLine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The questions to the history, for one query of a {@link HistoryService}. The view and the journal
  * are opened when a question first needs them. One thread.
  */
 public final class HistoryReader implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryReader.class);
     private static final int SUGGESTIONS_MAX = 5;
 
     private final HistoryService service;
@@ -104,28 +106,27 @@ public final class HistoryReader implements AutoCloseable {
         return view().coverage().gaps();
     }
 
-    /** Whether a gap deserves no mail: it is of a {@link PlannedStop}, and left no difference. */
-    public boolean isHarmless(Coverage.Gap gap) throws IOException {
-        // Proxmox writes its generated files again at each boot.
-        Predicate<String> counts =
-                path -> !BackgroundPaths.isGenerated(path) || path.endsWith("authorized_keys");
-        return view().coverage().isPlanned(gap) && objectsChangedIn(gap, counts).isEmpty();
+    /** What the journal has of a gap; empty if that part was deleted or cannot be read. */
+    public Optional<UnrecordedPeriod> periodOf(Coverage.Gap gap) throws IOException {
+        long after = gap.indexBefore();
+        try {
+            return readPast(past -> UnrecordedPeriod.ofTransfersAfter(past.timeline(), after));
+        } catch (HistoryUnavailableException later) {
+            throw later;
+        } catch (IOException | RuntimeException unreadable) { // must block no mail
+            LOG.warn("the gap after entry {} cannot be examined", after, unreadable);
+            return Optional.empty();
+        }
     }
 
     /** The labels of the objects and files that differ after a gap, over all its takeovers. */
     public Set<String> objectsChangedIn(Coverage.Gap gap) throws IOException {
-        return objectsChangedIn(gap, ChangeFilter.ALL.path());
-    }
-
-    private Set<String> objectsChangedIn(Coverage.Gap gap, Predicate<String> path)
-            throws IOException {
-        long after = gap.isStart() ? gap.firstIndex() : gap.firstIndex() - 1;
         ChangeFilter within =
                 new ChangeFilter(
-                        Optional.of(Moment.after(after)),
+                        Optional.of(Moment.after(gap.indexBefore())),
                         Optional.of(Moment.after(gap.lastIndex())),
                         Optional.empty(),
-                        path);
+                        ChangeFilter.ALL.path());
         ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, within);
         Set<String> labels = new LinkedHashSet<>();
         for (Change takeover : view().newest(query, Integer.MAX_VALUE)) {

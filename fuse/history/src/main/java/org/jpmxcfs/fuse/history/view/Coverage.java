@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
@@ -50,6 +49,11 @@ public final class Coverage {
         /** Whether it is the time before the history began. */
         public boolean isStart() {
             return fromMillis == 0;
+        }
+
+        /** The last entry of the state that it has replaced, which may be the first state. */
+        public long indexBefore() {
+            return isStart() ? firstIndex : firstIndex - 1;
         }
 
         /** Whether the versions before it mean nothing in today's tree. */
@@ -230,16 +234,6 @@ public final class Coverage {
     /** The gaps that may hide a change which a query asks for, the oldest first. */
     public List<Gap> gaps(ChangeQuery query) {
         return gaps.stream().filter(gap -> !gap.precedes(query) && !gap.follows(query)).toList();
-    }
-
-    /** Whether all state transfers of a gap follow a {@link PlannedStop}. */
-    public boolean isPlanned(Gap gap) throws IOException {
-        return database.number(
-                        "SELECT min(instr(takeover, ?)) FROM change_log WHERE number BETWEEN ? AND ?",
-                        PlannedStop.REASON,
-                        gap.firstIndex(),
-                        gap.lastIndex())
-                > 0;
     }
 
     /** The periods of today's tree, the oldest first. The last one goes on. */

@@ -31,10 +31,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which mails root gets, and when. Time passes only when a test says so. */
 class AlertMailTest {
     private static final String USERS = "user.cfg";
+    private static final String KEYS = "priv/authorized_keys";
+    private static final String HOST_KEY = "nodes/node1/ssh_known_hosts";
     private static final String GUEST = ClusterStory.vm("node1", 100);
 
     @TempDir private Path directory;
@@ -206,20 +210,86 @@ class AlertMailTest {
     }
 
     @Test
-    void shouldMailTheGapOfARebootOnlyIfASettingDiffers() throws IOException {
+    void shouldNotMailWhatProxmoxWritesByItselfDuringAReboot() throws IOException {
+        wanted = Set.of(ChangeMark.GRANT); // the first key is a secret
+        restart();
+        story.save(KEYS, "ssh-rsa AAAA root@node1\n").save(HOST_KEY, "node1 ssh-rsa AAAA");
+        story.cutOff()
+                .save("nodes/node1/lrm_status", "{}")
+                .save("priv/authkey.key", "renewed\n")
+                .save(KEYS, "ssh-rsa AAAA root@node1\n")
+                .save(HOST_KEY, "node1 ssh-rsa AAAA")
+                .save(KEYS + ".tmp.812", "")
+                .after(TimeUnit.MINUTES.toMillis(14))
+                .takeOverAfterReboot();
+
+        pass(4);
+
+        assertEquals(List.of(), subjects());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {KEYS, HOST_KEY, "pve-root-ca.pem", "datacenter.cfg"})
+    void shouldMailARebootAfterWhichAFileDiffers(String path) throws IOException {
+        story.save(path, "keyboard: de\n");
+        story.cutOff().save(path, "keyboard: it\n").takeOverAfterReboot();
+
+        pass(4);
+
+        assertTrue(mails().get(0).contains("; 1 file written: " + path + "\n"), mails()::toString);
+    }
+
+    @Test
+    void shouldMailARebootDuringWhichARoleWasGrantedAndRevoked() throws IOException {
+        String users = "user:eve@pve:1:0::::::\n";
+        story.save(USERS, users);
+        for (int id = 100; id < 120; id++) {
+            story.save(ClusterStory.vm("node2", id), "cores: 1\n");
+        }
+        story.cutOff().append(USERS, "acl:1:/:eve@pve:Administrator:\n").save(USERS, users);
+        for (int id = 100; id < 120; id++) { // as by a backup
+            story.save(ClusterStory.vm("node2", id), "cores: 1\n");
+        }
+        story.takeOverAfterReboot();
+
+        pass(4);
+
+        assertEquals(1, subjects().size());
+        assertTrue(subjects().get(0).matches("1 gap of \\d+ s"), subjects()::toString);
+        String mail = mails().get(0);
+        assertTrue(mail.contains("; no setting differs; 21 files written: user.cfg, "), mail);
+        assertTrue(mail.contains("may have been taken back"), mail);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {16, 10_080, -16})
+    void shouldMailALongAbsenceAlthoughNoSettingWasWritten(long minutes) throws IOException {
         story.save("datacenter.cfg", "keyboard: de\n");
         story.cutOff()
                 .save("nodes/node1/lrm_status", "{}")
-                .save("nodes/node1/ssh_known_hosts", "node1 ssh-rsa AAAA\n")
+                .after(TimeUnit.MINUTES.toMillis(minutes))
                 .takeOverAfterReboot();
+
+        pass(4);
+
+        assertEquals(1, subjects().size());
+        assertTrue(subjects().get(0).endsWith(" (no setting differs)"), subjects()::toString);
+    }
+
+    @Test
+    void shouldMailARebootAfterWhichTheNodeFindsItsClusterLate() throws IOException {
+        story.save("datacenter.cfg", "keyboard: de\n");
+        story.cutOff().save("nodes/node1/lrm_status", "{}").takeOverAfterReboot();
         pass(4);
         assertEquals(List.of(), subjects());
 
-        story.save("datacenter.cfg", "keyboard: fr\n");
-        story.cutOff().save("datacenter.cfg", "keyboard: it\n").takeOverAfterReboot();
+        story.cutOff()
+                .save("nodes/node2/lrm_status", "{}")
+                .after(TimeUnit.HOURS.toMillis(1))
+                .takeOverAfterReboot();
         pass(4);
 
-        assertTrue(mails().get(0).contains("; it changed 1 object"), mails()::toString);
+        assertEquals(1, subjects().size());
     }
 
     @Test

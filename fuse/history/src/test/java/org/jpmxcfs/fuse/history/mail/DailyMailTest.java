@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each mail is a new {@link DailyMail}, as after a restart or on another node. */
 @Tag("slow")
@@ -104,21 +106,29 @@ class DailyMailTest {
         assertTrue(mails().get(0).contains("  not recorded from "), mails()::toString);
     }
 
-    @Test
-    void shouldNotReportARebootThatLeftNoDifference() throws IOException {
+    @ParameterizedTest
+    @CsvSource({
+        // The minutes of the gap, the file that is saved again, and a text of the mail, if there is one.
+        "5, nodes/node2/lrm_status,",
+        "20, nodes/node2/lrm_status, not recorded from",
+        "5, storage.cfg, '; 1 file written: storage.cfg'"
+    })
+    void shouldReportARebootOnlyIfItIsLongOrASettingWasWritten(
+            long minutes, String path, String text) throws IOException {
         try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
-            story.at(firstDue.minus(Duration.ofDays(2))).save("notes.txt", "a\n");
+            story.at(firstDue.minus(Duration.ofDays(2))).save(path, "");
+            story.at(firstDue.minus(Duration.ofHours(1))).save("nodes/node1/lrm_status", "{}");
             story.cutOff()
-                    .save("user.cfg", "b\n")
-                    .delete("user.cfg")
-                    .at(Instant.now())
+                    .save(path, "")
+                    .after(Duration.ofMinutes(minutes).toMillis())
                     .takeOverAfterReboot();
             data = story.data;
 
             lookOnDay(0);
         }
 
-        assertEquals(List.of(), mails());
+        assertEquals(text == null ? 0 : 1, mails().size(), mails()::toString);
+        assertTrue(text == null || mails().get(0).contains(text), mails()::toString);
     }
 
     @Test
