@@ -174,16 +174,18 @@ public record UnrecordedPeriod(
     }
 
     /**
-     * Whether a write of a path may have changed a setting. Proxmox saves some of the files that it
-     * generates again at each boot, so those count only if their content differs.
+     * Whether a write of a path may have changed a setting. Proxmox saves some of its generated
+     * keys again at each boot, so those count only if their content differs. It may also apply the
+     * configuration of SDN again, which changes only a record.
      */
     private static boolean isSetting(String path, Outline before, Outline after) {
-        if (BackgroundPaths.isAny(path) || AtomicWrites.isTemporary(path)) {
-            return false;
+        if (BackgroundPaths.isGenerated(path)) {
+            return !Objects.equals(before.generated.get(path), after.generated.get(path));
         }
-        return BackgroundPaths.isState(path)
-                ? !Objects.equals(before.generated.get(path), after.generated.get(path))
-                : before.files.contains(path) || after.files.contains(path);
+        return !BackgroundPaths.isAny(path)
+                && !BackgroundPaths.isState(path)
+                && !AtomicWrites.isTemporary(path)
+                && (before.files.contains(path) || after.files.contains(path));
     }
 
     /** The paths of all files of a tree, and the contents of those that Proxmox generates. */
@@ -196,7 +198,7 @@ public record UnrecordedPeriod(
                 }
                 String path = tree.pathOf(node.inode());
                 outline.files.add(path);
-                if (BackgroundPaths.isState(path) && !BackgroundPaths.isAny(path)) {
+                if (BackgroundPaths.isGenerated(path)) {
                     byte[] content = tree.content(node.inode()).toBytes();
                     outline.generated.put(path, ByteBuffer.wrap(content));
                 }

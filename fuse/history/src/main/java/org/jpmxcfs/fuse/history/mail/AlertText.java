@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -101,7 +102,11 @@ final class AlertText {
         if (gap.isPresent() && gap.get().lastIndex() == number) {
             Optional<UnrecordedPeriod> period = history.periodOf(gap.get());
             if (period.filter(UnrecordedPeriod::isQuiet).isEmpty()) {
-                addGap(gap.get(), change, history.objectsChangedIn(gap.get()), period);
+                Predicate<String> files =
+                        period.<Predicate<String>>map(
+                                        one -> Set.copyOf(one.writtenSettings())::contains)
+                                .orElse(path -> true);
+                addGap(gap.get(), change, history.objectsChangedIn(gap.get(), files), period);
             }
         }
         add(change);

@@ -64,19 +64,29 @@ final class Digest {
                         Optional.empty(),
                         ChangeFilter.ALL.path());
         ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, period);
+        List<Coverage.Gap> quiet = new ArrayList<>();
         for (Coverage.Gap gap : history.view().coverage().gaps(query)) {
             Optional<UnrecordedPeriod> unrecorded = history.periodOf(gap);
-            if (unrecorded.filter(UnrecordedPeriod::isQuiet).isEmpty()) {
+            if (unrecorded.filter(UnrecordedPeriod::isQuiet).isPresent()) {
+                quiet.add(gap);
+            } else {
                 gaps.add(gap.words(zone) + unrecorded.map(ChangeLines::writtenFiles).orElse(""));
             }
         }
-        history.forEachChange(query, this::add);
+        history.forEachChange(
+                query,
+                change -> {
+                    // The view lists a generated file as changed although a boot only saved it.
+                    if (quiet.stream().noneMatch(gap -> gap.has(change.head().number()))) {
+                        add(change);
+                    }
+                    return true;
+                });
     }
 
-    private boolean add(Change change) {
+    private void add(Change change) {
         changeCount++;
         changeLines.add(change.withHarmlessValues());
-        return true;
     }
 
     boolean isEmpty() {

@@ -119,14 +119,15 @@ public final class HistoryReader implements AutoCloseable {
         }
     }
 
-    /** The labels of the objects and files that differ after a gap, over all its takeovers. */
-    public Set<String> objectsChangedIn(Coverage.Gap gap) throws IOException {
+    /** The labels of the objects in some files that differ after a gap, over all its takeovers. */
+    public Set<String> objectsChangedIn(Coverage.Gap gap, Predicate<String> files)
+            throws IOException {
         ChangeFilter within =
                 new ChangeFilter(
                         Optional.of(Moment.after(gap.indexBefore())),
                         Optional.of(Moment.after(gap.lastIndex())),
                         Optional.empty(),
-                        ChangeFilter.ALL.path());
+                        files);
         ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, within);
         Set<String> labels = new LinkedHashSet<>();
         for (Change takeover : view().newest(query, Integer.MAX_VALUE)) {

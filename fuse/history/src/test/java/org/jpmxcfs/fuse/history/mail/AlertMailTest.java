@@ -217,6 +217,7 @@ class AlertMailTest {
         story.cutOff()
                 .save("nodes/node1/lrm_status", "{}")
                 .save("priv/authkey.key", "renewed\n")
+                .save("sdn/.running-config", "{\"version\":2}")
                 .save(KEYS, "ssh-rsa AAAA root@node1\n")
                 .save(HOST_KEY, "node1 ssh-rsa AAAA")
                 .save(KEYS + ".tmp.812", "")
@@ -264,9 +265,9 @@ class AlertMailTest {
     @ParameterizedTest
     @ValueSource(longs = {16, 10_080, -16})
     void shouldMailALongAbsenceAlthoughNoSettingWasWritten(long minutes) throws IOException {
-        story.save("datacenter.cfg", "keyboard: de\n");
+        story.save(HOST_KEY, "node1 ssh-rsa AAAA");
         story.cutOff()
-                .save("nodes/node1/lrm_status", "{}")
+                .save(HOST_KEY, "node1 ssh-rsa AAAA")
                 .after(TimeUnit.MINUTES.toMillis(minutes))
                 .takeOverAfterReboot();
 

@@ -108,8 +108,10 @@ class DailyMailTest {
 
     @ParameterizedTest
     @CsvSource({
-        // The minutes of the gap, the file that is saved again, and a text of the mail, if there is one.
+        // The minutes of the gap, the file that is saved again, and a text of the mail, if there is
+        // one.
         "5, nodes/node2/lrm_status,",
+        "5, nodes/node1/ssh_known_hosts,",
         "20, nodes/node2/lrm_status, not recorded from",
         "5, storage.cfg, '; 1 file written: storage.cfg'"
     })
