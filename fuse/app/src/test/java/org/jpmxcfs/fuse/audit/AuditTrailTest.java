@@ -487,13 +487,13 @@ class AuditTrailTest {
                 ChainHead head = new ChainHead(UUID.randomUUID(), i, "x".repeat(64));
                 byte[] news = StatusJson.bytes(new KnownHashes.News(head, null, List.of()));
                 entries.receive("b", "jpmxcfs-audit", news);
-                trail.exchange(entries);
+                trail.exchange(entries, 0);
             }
             a.write("f", "text");
             a.journal.sync(a.lastIndex());
             trail.advance();
             // when
-            trail.exchange(entries);
+            trail.exchange(entries, 0);
             // then
             byte[] told = entries.get("a", "jpmxcfs-audit").orElseThrow();
             KnownHashes.News news = StatusJson.read(told, KnownHashes.News.class);
@@ -520,7 +520,7 @@ class AuditTrailTest {
                     entries.receive(name, "jpmxcfs-audit", news);
                     entries.receive(name + "-pmxcfs", "version", new byte[] {1});
                 }
-                trail.exchange(entries);
+                trail.exchange(entries, 0);
                 long exchangedMillis = System.currentTimeMillis();
                 Until.holds(
                         "the next hashes get a later time",
@@ -551,6 +551,27 @@ class AuditTrailTest {
     }
 
     @Test
+    void shouldStoreTheHashesOfOtherNodesEachHour() throws Exception {
+        StatusEntries entries = new StatusEntries("a", () -> 0);
+        List<Long> stored = new ArrayList<>();
+        try (StoredNode node = StoredNode.open(dataDir);
+                AuditTrail trail = trail(node, entries)) {
+            trail.advance();
+
+            // when the entry of each hash is the minute in which it arrives
+            for (long minute : List.of(1L, 60L, 62L, 121L, 123L)) {
+                ChainHead head = new ChainHead(new UUID(0, 1), minute, "x");
+                byte[] news = StatusJson.bytes(new KnownHashes.News(head, null, List.of()));
+                entries.receive("b", "jpmxcfs-audit", news);
+                trail.exchange(entries, TimeUnit.MINUTES.toNanos(minute));
+                stored.add(KnownHashes.of(node.data()).newestBy("a").get(0).head().index());
+            }
+        }
+
+        assertEquals(List.of(1L, 1L, 62L, 62L, 123L), stored);
+    }
+
+    @Test
     void shouldRememberTheHashesOfOtherNodes() throws Exception {
         Path other = dataDir.resolve("b");
         Path own = dataDir.resolve("a");
@@ -567,7 +588,7 @@ class AuditTrailTest {
             a.journal.sync(a.lastIndex());
             for (AuditTrail trail : List.of(trailOfA, trailOfB, trailOfA)) {
                 trail.advance();
-                trail.exchange(trail == trailOfB ? entriesOfB : entriesOfA);
+                trail.exchange(trail == trailOfB ? entriesOfB : entriesOfA, 0);
             }
         }
         CommandRun intact = CommandRun.of("audit", "verify", own.toString());

@@ -67,7 +67,7 @@ class AuditVerifyTest {
                 AuditTrail trail = AuditTrailTest.trail(node, entries)) {
             // given
             trail.advance();
-            trail.exchange(entries);
+            trail.exchange(entries, 0);
             Known ofThird = new Known("c", "a", 0, OTHER, false);
 
             // when
@@ -75,7 +75,7 @@ class AuditVerifyTest {
                     "b",
                     KEY,
                     StatusJson.bytes(new KnownHashes.News(OTHER, null, List.of(ofThird))));
-            trail.exchange(entries);
+            trail.exchange(entries, 0);
 
             // then
             assertEquals(
@@ -196,7 +196,7 @@ class AuditVerifyTest {
             node.write("file", "x");
             node.journal.sync(node.lastIndex());
             trail.advance();
-            trail.exchange(entries);
+            trail.exchange(entries, 0);
             return AuditChain.headIn(node.data().journal()).orElseThrow();
         }
     }

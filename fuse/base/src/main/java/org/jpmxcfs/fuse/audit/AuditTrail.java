@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Continues the chain of hashes every ten minutes, in the background, and exchanges the newest
- * hashes with the other nodes. Once an hour the newest one is logged, for a log server. It also
- * carries out the {@link Redactions} of the tree.
+ * hashes with the other nodes each minute. Once an hour it stores their hashes, and logs its own
+ * for a log server. It also carries out the {@link Redactions} of the tree.
  */
 public final class AuditTrail implements TreeListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
@@ -71,7 +71,6 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     private static final int PUBLISHED_MAX = 90;
 
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
-    private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -179,10 +178,11 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     private long advanceAll() throws IOException {
         try {
-            if (chain == null || isOver(advancedNanos, ADVANCE_NANOS)) {
+            if (chain == null || isOver(advancedNanos, ADVANCE_NANOS, System.nanoTime())) {
                 advance();
             }
-            exchange(node.entries()); // first, because a removal may fail for a long time
+            // First, because a removal may fail for a long time.
+            exchange(node.entries(), System.nanoTime());
             if (!redact()) {
                 return RETRY_NANOS; // the present segment has to end first
             }
@@ -374,7 +374,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         return true;
     }
 
-    void exchange(StatusEntries entries) throws IOException {
+    void exchange(StatusEntries entries, long nowNanos) throws IOException {
         long now = System.currentTimeMillis();
         Optional<Relay> relay = node.relay();
         relay.ifPresent(pmxcfs -> pmxcfs.fetch(KEYS));
@@ -394,12 +394,12 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         }
         publish(entries, relay.isPresent() ? OBSERVER_KEY : SERVICE_KEY);
         relay.ifPresent(pmxcfs -> pmxcfs.send(OBSERVER_KEY));
-        if (isOver(savedNanos, DAY_NANOS) || known.hasNewNode()) {
+        if (isOver(savedNanos, HOUR_NANOS, nowNanos) || known.hasNewNode()) {
             known.save();
-            savedNanos = System.nanoTime();
+            savedNanos = nowNanos;
         }
-        if (isOver(loggedNanos, HOUR_NANOS)) {
-            loggedNanos = System.nanoTime();
+        if (isOver(loggedNanos, HOUR_NANOS, nowNanos)) {
+            loggedNanos = nowNanos;
             LOG.info(
                     "audit: the hash of entry {} is {}, journal {}",
                     chain.head().index(),
@@ -442,8 +442,8 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         }
     }
 
-    private static boolean isOver(Long sinceNanos, long nanos) {
-        return sinceNanos == null || System.nanoTime() - sinceNanos > nanos;
+    private static boolean isOver(Long sinceNanos, long nanos, long nowNanos) {
+        return sinceNanos == null || nowNanos - sinceNanos > nanos;
     }
 
     /** Of a node that is not followed, one hash is kept for {@link KnownHashes#missing}. */
