@@ -129,6 +129,21 @@ class GapTest {
         assertWarns("does not record", run("blame", "100", "--json"));
         assertWarns("does not record", run("diff", "100", "--json"));
         assertWarns("does not record", run("query", "SELECT id FROM guests", "--json"));
+        assertWarns("does not record", run("history", "-n1", "--json"));
+        assertWarns("does not record", run("history", "-n1", "--objects", "--json"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldPutTheWarningsAfterTheColumnsOfAQuery() throws IOException {
+        node.stop();
+        DiskLimits.setObserver(node.data(), true);
+
+        String row = run("query", "SELECT 1 AS z, 2 AS a", "--json").out();
+        String own = run("query", "SELECT 1 AS warnings, 2 AS a", "--json").out();
+
+        assertTrue(row.startsWith("{\"z\":1,\"a\":2,\"warnings\":[\"this node"), row);
+        assertEquals("{\"warnings\":1,\"a\":2}\n", own);
     }
 
     @Test

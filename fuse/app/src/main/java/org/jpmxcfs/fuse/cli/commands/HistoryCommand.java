@@ -219,8 +219,10 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             service.visit(
                     progress,
                     history -> {
+                        List<String> warnings =
+                                history.warningOfList(Optional.ofNullable(until)).stream().toList();
                         ChangeListing listing =
-                                new ChangeListing(history, progress, pager.out(), newest);
+                                new ChangeListing(history, progress, pager.out(), newest, warnings);
                         noteOpenEnd(listing);
                         if (isByFiles) {
                             printSteps(listing, treePath.name());
@@ -228,7 +230,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                             printChanges(listing, treePath.name());
                         }
                         progress.clear();
-                        history.warningOfList(Optional.ofNullable(until)).ifPresent(this::note);
+                        warnings.forEach(this::note);
                     });
         }
     }

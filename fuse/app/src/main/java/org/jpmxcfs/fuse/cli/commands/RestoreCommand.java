@@ -219,7 +219,8 @@ public final class RestoreCommand extends PrintingCommand {
                             + ": no change is recorded for a file or guest with this name; to look up a user or storage, or to see gaps in the history, run 'jpmxcfs history NAME'");
         }
         HistoryOutput output =
-                new HistoryOutput(out, false, ChangeWords::atLeastOne, RemovedVersions.none());
+                new HistoryOutput(
+                        out, false, ChangeWords::atLeastOne, RemovedVersions.none(), List.of());
         changes.forEach(output::add);
         output.finish();
         out.println(

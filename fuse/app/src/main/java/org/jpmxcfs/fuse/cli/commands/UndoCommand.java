@@ -274,7 +274,8 @@ public final class UndoCommand extends PrintingCommand {
                         json.isWanted() ? err : out,
                         false,
                         ChangeWords::atLeastOne,
-                        RemovedVersions.none());
+                        RemovedVersions.none(),
+                        List.of());
         changes.forEach(output::add);
         output.finish();
         return changes.stream().map(Change::head).reduce((older, newer) -> newer);

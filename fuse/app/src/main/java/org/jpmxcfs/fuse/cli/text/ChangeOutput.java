@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.PathChangeJson;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 
@@ -37,9 +38,11 @@ public final class ChangeOutput {
             new TextTable("STEP", "TIME", "BY", "NODE", "KIND", "BYTES", "PATH");
     private final AuthorText authors = new AuthorText();
     private final PrintWriter out;
+    private final List<String> warnings; // for each object of JSON
     private long rowCount;
 
-    public ChangeOutput(PrintWriter out, Form form) {
+    public ChangeOutput(PrintWriter out, Form form, List<String> warnings) {
+        this.warnings = warnings;
         this.out = out;
         this.form = form;
     }
@@ -52,7 +55,10 @@ public final class ChangeOutput {
     public void add(PathChange change, NodeNames nodes, String removal) {
         if (form == Form.JSON) {
             ObjectNode json = PathChangeJson.of(change, nodes);
-            out.println(removal.isEmpty() ? json : json.put("contentRemoved", removal));
+            if (!removal.isEmpty()) {
+                json.put("contentRemoved", removal);
+            }
+            out.println(StatusJson.withWarnings(json, warnings));
             return;
         }
         String note = removal.isEmpty() ? "" : "  (content removed " + removal + ")";

@@ -90,8 +90,7 @@ public final class QueryOutput implements GuardedQuery.Rows {
     }
 
     private ObjectNode json(List<Optional<Object>> values) {
-        // A column with the name of that field replaces the warnings.
-        ObjectNode row = StatusJson.withWarnings(Facts.object(), warnings);
+        ObjectNode row = Facts.object();
         for (int i = 0; i < columns.size(); i++) {
             Object value = values.get(i).orElse(null);
             if (value instanceof Long number) {
@@ -102,7 +101,8 @@ public final class QueryOutput implements GuardedQuery.Rows {
                 row.put(columns.get(i), (String) value);
             }
         }
-        return row;
+        // Scripts take the columns from the order of the keys, and a column may have this name.
+        return row.has("warnings") ? row : StatusJson.withWarnings(row, warnings);
     }
 
     private void printCsv(List<Optional<Object>> values) {
