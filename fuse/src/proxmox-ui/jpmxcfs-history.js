@@ -920,6 +920,7 @@
   function listing(grid, path) {
     let source;
     let newestSource; // of the first page, for what concerns the present
+    let warning; // that the source of the first page does not record
     let older = 0;
     let newestLoad = 0;
     let isLoading = false;
@@ -963,6 +964,8 @@
         page = await pageAfter(page, parameters, onRetry);
         isPartial ||= Boolean(page.hasUnsearched);
         newestSource = before || count ? newestSource : page.source;
+        warning = before || count ? warning : page.warning;
+        page.notes = page.notes?.filter((note) => note !== page.warning);
         const ofPage = { source: page.source, notes: page.notes ?? [] };
         const isFoundBySetting = (row) =>
           row.settings.length > 0 && !isGap(row) && !isInHeading(row, parameters.search);
@@ -1012,7 +1015,8 @@
       }
       const unfinished = older && !rows.some((row) => row.number) ? [UNFINISHED] : [];
       const unsearched = page.hasUnsearched ? [UNSEARCHED] : [];
-      showTrouble([...(page.trouble ? [page.trouble] : []), ...unfinished, ...unsearched]);
+      const trouble = page.trouble ?? (warning && sentence(warning));
+      showTrouble([...(trouble ? [trouble] : []), ...unfinished, ...unsearched]);
       notes = page.notes?.map(sentence) ?? notes;
       grid.down("#notes").setTooltip(notes.map(escaped).join("<br>"));
       grid.down("#notes").setHidden(!notes.length);

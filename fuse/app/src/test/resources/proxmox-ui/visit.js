@@ -231,5 +231,10 @@
     await grid.select(1);
     grid.press("undo");
   });
+  const warning = `node2 does not record now: ${HTML}`;
+  const warned = { ...page(7, hidden), warning, notes: [warning] };
+  await step("the node stops recording", [warned], () => grid.press("reload"));
+  await step("the warning stays with the older rows of another node", [page(0)], () => grid.press("older"));
+  await step("it records again", [{ ...page(0, hidden), warning: "" }], tick);
   log(`images: ${document.images.length}`);
 })();

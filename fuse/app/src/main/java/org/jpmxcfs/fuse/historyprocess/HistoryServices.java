@@ -195,8 +195,8 @@ final class HistoryServices {
                         settings.nodeName(),
                         history,
                         files,
-                        this::isUpToDate,
-                        () -> HistoryTab.notesOf(daemon.status()),
+                        this::whyOutdated,
+                        () -> HistoryTab.Notes.of(daemon.status()),
                         () -> UndoPlan.numberedBy(daemon.status()),
                         HistoryTab.WORK_MAX);
         handlers.answer(TabRequests.ListChanges.class, tab::changes);
@@ -213,8 +213,10 @@ final class HistoryServices {
     }
 
     /** An observer that has lost track may take a guest for the earlier one with its id. */
-    private boolean isUpToDate() {
-        return settings.role() != Role.OBSERVER || daemon.status().whyNotRecording().isEmpty();
+    private Optional<String> whyOutdated() {
+        return settings.role() == Role.OBSERVER
+                ? daemon.status().whyNotRecording()
+                : Optional.empty();
     }
 
     /** A view that is rebuilt covers other periods for a while, without any change. */

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -34,10 +34,10 @@ import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.status.AuthorStatus;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
@@ -48,8 +48,8 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * waits for each answer, so none takes long, and none starts a program of Proxmox. Any thread.
  *
  * @param node the name of this node
- * @param isUpToDate false while an observer has lost track, and so may take a guest for the earlier
- *     one with its id
+ * @param whyOutdated present while an observer has lost track, and so may take a guest for the
+ *     earlier one with its id
  * @param notes see {@link TabChanges#notes}
  * @param numberedBy see {@link UndoPlan#numberedBy}
  * @param workMax after which a request is refused
@@ -58,8 +58,8 @@ public record HistoryTab(
         String node,
         HistoryService history,
         SharedFiles tree,
-        BooleanSupplier isUpToDate,
-        Supplier<List<String>> notes,
+        Supplier<Optional<String>> whyOutdated,
+        Supplier<Notes> notes,
         Supplier<Optional<String>> numberedBy,
         Duration workMax) {
     /** A search ends after this time, and the next page continues it. */
@@ -74,6 +74,19 @@ public record HistoryTab(
     private static final int BATCH_CHANGES = 50;
 
     private static final int PAGE_ROWS_MAX = 500;
+
+    /**
+     * What a list may lack.
+     *
+     * @param ofAuthors sentences about the nodes whose changes have no user
+     */
+    public record Notes(Optional<String> whyNotRecording, List<String> ofAuthors) {
+        public static Notes of(NodeStatus status) {
+            AuthorStatus authors = status.order().authors();
+            return new Notes(
+                    status.whyNotRecording(), authors == null ? List.of() : authors.remarks());
+        }
+    }
 
     /** One page of the changes that a user may see, in this node's history alone. */
     public TabChanges changes(TabUser user, TabQuery query) throws IOException {
@@ -145,16 +158,6 @@ public record HistoryTab(
         return new Request.Done();
     }
 
-    /** See {@link TabChanges#notes}. */
-    public static List<String> notesOf(NodeStatus status) {
-        List<String> notes = new ArrayList<>();
-        status.whyNotRecording().map(RecordingCheck::warningFor).ifPresent(notes::add);
-        if (status.order().authors() != null) {
-            notes.addAll(status.order().authors().remarks());
-        }
-        return notes;
-    }
-
     /** The findings of {@code check}. They name objects of all kinds. */
     public static Findings findings(TabUser user, Supplier<Findings> check)
             throws RefusedException {
@@ -171,10 +174,9 @@ public record HistoryTab(
     }
 
     private <R> R read(Duration limit, HistoryService.Query<R> query) throws IOException {
-        if (!isUpToDate.getAsBoolean()) {
-            throw new RefusedException(
-                    "the history on %s is not up to date".formatted(node),
-                    "see 'jpmxcfs health' there");
+        Optional<String> reason = whyOutdated.get();
+        if (reason.isPresent()) {
+            throw new RefusedException(notRecording(reason.get()), "see 'jpmxcfs health' there");
         }
         try {
             return history.read(limit, query);
@@ -188,6 +190,11 @@ public record HistoryTab(
         }
     }
 
+    private String notRecording(String reason) {
+        return "the history on %s is not up to date, because that node does not record now: %s"
+                .formatted(node, reason);
+    }
+
     private TabChanges page(
             HistoryView view, TabUser user, TabQuery query, List<Coverage.Period> elsewhere)
             throws IOException {
@@ -199,11 +206,14 @@ public record HistoryTab(
         List<TabChanges.Row> rows = new ArrayList<>();
         OptionalLong stop = addRows(shown, subject, bounds, rows);
         boolean isContinued = cursor.filter(PageCursor.BelowChange.class::isInstance).isPresent();
+        Notes noted = notes.get();
+        Optional<String> warning = noted.whyNotRecording().map(this::notRecording);
         return new TabChanges(
                 node,
                 GapRows.addedTo(rows, bounds.gapsUntil(stop)),
                 bounds.next(stop).map(PageCursor::encoded).orElse(0L),
-                notes.get(),
+                Stream.concat(warning.stream(), noted.ofAuthors().stream()).toList(),
+                warning.orElse(""),
                 query.isByContent() && !isContinued && hasUnsearched(view, subject));
     }
 

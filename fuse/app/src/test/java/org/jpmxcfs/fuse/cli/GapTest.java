@@ -184,11 +184,12 @@ class GapTest {
 
     @Test
     void shouldNoteInTheTabThatAMemberIsCutOff() {
-        assertEquals(List.of(), HistoryTab.notesOf(TestStatus.of(Mode.COROSYNC, true, "")));
         assertEquals(
-                List.of(
-                        "this node does not record now, so the newest changes may be missing (no quorum)"),
-                HistoryTab.notesOf(TestStatus.of(Mode.COROSYNC, false, "")));
+                new HistoryTab.Notes(Optional.empty(), List.of()),
+                HistoryTab.Notes.of(TestStatus.of(Mode.COROSYNC, true, "")));
+        assertEquals(
+                new HistoryTab.Notes(Optional.of("no quorum"), List.of()),
+                HistoryTab.Notes.of(TestStatus.of(Mode.COROSYNC, false, "")));
     }
 
     @Test

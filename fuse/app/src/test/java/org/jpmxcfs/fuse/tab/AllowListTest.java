@@ -42,6 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AllowListTest {
     private static final String DB = ClusterStory.vm("node1", 101);
+    private static final String NOT_RECORDING =
+            "the history on node1 is not up to date, because that node does not record now: ";
     private static final String FIREWALL = "firewall/103.fw";
     private static final String ALL_GUESTS =
             "/vms/0=VM.Audit /vms/100=VM.Audit /vms/101=VM.Audit /vms/103=VM.Audit";
@@ -259,12 +261,30 @@ class AllowListTest {
     void shouldNotAnswerWhileTheObserverHasLostTrack() {
         HistoryTab tab =
                 new HistoryTab(
-                        "node1", null, null, () -> false, List::of, Optional::empty, Duration.ZERO);
+                        "node1",
+                        null,
+                        null,
+                        () -> Optional.of("recording is paused"),
+                        null,
+                        Optional::empty,
+                        Duration.ZERO);
 
         RefusedException refused =
                 assertThrows(RefusedException.class, () -> tab.blame(OWNER, 100));
 
-        assertEquals("the history on node1 is not up to date", refused.reason());
+        assertEquals(NOT_RECORDING + "recording is paused", refused.reason());
+    }
+
+    @Test
+    void shouldWarnWithTheRowsOfAMemberThatDoesNotRecord() throws IOException {
+        HistoryTab recording = history.tab();
+        HistoryTab cutOff = history.tabOn(recording.tree(), Optional.of("no quorum"));
+
+        TabChanges page = cutOff.changes(OWNER, TabStory.ofGuest(100));
+
+        assertEquals(NOT_RECORDING + "no quorum", page.warning());
+        assertEquals(List.of(page.warning(), TabStory.NOTE), page.notes());
+        assertEquals("", recording.changes(OWNER, TabStory.ofGuest(100)).warning());
     }
 
     @Test

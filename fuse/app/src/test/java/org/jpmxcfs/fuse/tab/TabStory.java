@@ -61,12 +61,17 @@ record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
     }
 
     HistoryTab tabOn(SharedFiles files) {
+        return tabOn(files, Optional.empty());
+    }
+
+    /** The tab of a member, which answers also while it does not record. */
+    HistoryTab tabOn(SharedFiles files, Optional<String> whyNotRecording) {
         return new HistoryTab(
                 "node1",
                 HistoryService.ofCommand(story.data, Optional::empty, Optional::empty),
                 files,
-                () -> true,
-                () -> List.of(NOTE),
+                Optional::empty,
+                () -> new HistoryTab.Notes(whyNotRecording, List.of(NOTE)),
                 Optional::empty,
                 Duration.ofMinutes(5));
     }
