@@ -9,8 +9,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.jpmxcfs.fuse.cli.InterruptedNode;
-import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.DiskLimits;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -22,9 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 class GapAnswersTest {
     private static final String GUEST = InterruptedNode.pathOf(100);
     private static final String GAP = "in a gap of the history";
+    private static final String PAUSED = "recording is paused";
 
     @AutoClose private ServedNode node;
-    private DataDirectory data;
     private Instant time;
 
     @BeforeEach
@@ -37,8 +35,7 @@ class GapAnswersTest {
             observer.write("priv/shadow.cfg");
             observer.catchUp();
             observer.stop();
-            data = observer.data();
-            node = new ServedNode(data.path());
+            node = new ServedNode(observer.data().path());
         }
     }
 
@@ -61,13 +58,51 @@ class GapAnswersTest {
     }
 
     @Test
-    void shouldWarnWithTheListOfChangesWhileNothingIsRecorded() throws Exception {
+    void shouldWarnInEachAnswerAboutThePresentWhileNothingIsRecorded() throws Exception {
         ServedNode.Client client = node.login();
-        assertFalse(client.json("/changes").has("warnings"));
+        List<String> routes =
+                List.of(
+                        "/changes",
+                        "/blame?guest=100",
+                        "/history",
+                        "/tree",
+                        "/guests",
+                        "/guests/moves");
+        for (String route : routes) {
+            assertFalse(client.json(route).has("warnings"), route);
+        }
+        assertFalse(client.json("/status").has("whyNotRecording"));
 
-        DiskLimits.setObserver(data, true);
+        node.stopRecording(PAUSED);
 
-        assertTrue(client.json("/changes").at("/warnings/0").asText().contains("does not record"));
+        for (String route : routes) {
+            assertTrue(client.json(route).at("/warnings/0").asText().contains(PAUSED), route);
+        }
+        assertEquals(PAUSED, client.json("/status").path("whyNotRecording").asText());
+        long index = client.json("/tree").path("index").asLong();
+        assertFalse(client.json("/tree?at=" + index).has("warnings"));
+        assertFalse(client.json("/history?until=" + index).has("warnings"));
+    }
+
+    @Test
+    void shouldWarnWithAFileAndWithItsAbsenceWhileNothingIsRecorded() throws Exception {
+        ServedNode.Client client = node.login();
+        String file = "/api/v1/file?path=" + GUEST;
+        assertEquals(List.of(), client.get(file).headers().allValues("jpmxcfs-warning"));
+
+        node.stopRecording(PAUSED + ",\nin two lines");
+
+        for (String route : List.of(file, file + "&at=now")) {
+            HttpResponse<String> answer = client.get(route);
+            assertEquals(200, answer.statusCode());
+            assertTrue(
+                    answer.headers().firstValue("jpmxcfs-warning").orElseThrow().contains(PAUSED));
+        }
+        for (String route : List.of("/api/v1/file?path=new", "/api/v1/tree?path=new")) {
+            HttpResponse<String> missing = client.get(route);
+            assertEquals(404, missing.statusCode());
+            assertTrue(missing.body().contains(PAUSED), missing::body);
+        }
     }
 
     @Test

@@ -62,6 +62,7 @@ final class ServedNode implements AutoCloseable {
     private final HttpClient http;
     private final SequencedFiles files;
     private volatile long delayNanos;
+    private volatile String interruption = "";
     final int port;
     final AtomicInteger lookCount = new AtomicInteger();
 
@@ -76,7 +77,10 @@ final class ServedNode implements AutoCloseable {
                 Request.CheckHealth.class, request -> HealthCheck.of(status(), false, files, 0));
         history =
                 HistoryService.resident(
-                        data, () -> servedTree().appliedIndex(), index -> false, Optional::empty);
+                        data,
+                        () -> servedTree().appliedIndex(),
+                        index -> false,
+                        () -> Optional.of(status()));
         history.start();
         ApiContext served =
                 new ApiContext(
@@ -100,6 +104,11 @@ final class ServedNode implements AutoCloseable {
         delayNanos = delay.toNanos();
     }
 
+    /** From now on, the status is that of an observer that does not record. */
+    void stopRecording(String reason) {
+        interruption = reason;
+    }
+
     /** In the history process, each look at the tree's files is a round trip to the daemon. */
     private Tree countedTree() {
         lookCount.incrementAndGet();
@@ -116,7 +125,7 @@ final class ServedNode implements AutoCloseable {
                 new NodeStatus.Daemon("node1", "1", "/mnt", "/data", 1, 1L, "batch", true),
                 null,
                 true,
-                "",
+                interruption,
                 new NodeStatus.Tree(1, 1, 1, 0, 0, "0", ""),
                 new NodeStatus.Journal(
                         1, 1, 1, 0, 0, 0, 0, 4_096L, 0L, 0L, 0L, null, 0, null, "", "", "", "", "",
@@ -132,7 +141,10 @@ final class ServedNode implements AutoCloseable {
                 null,
                 null,
                 null,
-                OrderStatus.alone(OrderStatus.Mode.LOCAL));
+                OrderStatus.alone(
+                        interruption.isEmpty()
+                                ? OrderStatus.Mode.LOCAL
+                                : OrderStatus.Mode.OBSERVER));
     }
 
     SharedFiles filesBy(Author by) {

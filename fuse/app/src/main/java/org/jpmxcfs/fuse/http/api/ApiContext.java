@@ -84,6 +84,11 @@ public record ApiContext(
                                                         reader, new RestorationTarget(now, api))));
     }
 
+    /** Why an answer about the present may be outdated; empty while the node records. */
+    List<String> warningsOfPresent() throws IOException {
+        return history.recording().warning().stream().toList();
+    }
+
     NodeStatus status() {
         try {
             return handlers.ask(new Request.Status());

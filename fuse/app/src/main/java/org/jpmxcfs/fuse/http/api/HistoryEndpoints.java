@@ -79,7 +79,10 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
         ObjectNode answer = ApiJson.object().put("private", TreePaths.isSecret(path));
         answer.putArray("changes")
                 .addAll(StepJson.of(context.history(), page.steps(), page.nodes()));
-        return ApiJson.answer(answer.put("next", page.next()));
+        answer.put("next", page.next());
+        List<String> warnings =
+                context.read(history -> history.warningOfList(until)).stream().toList();
+        return ApiJson.answer(StatusJson.withWarnings(answer, warnings));
     }
 
     private StepPage readSteps(HistoryReader.StepQuery<StepPage> query) throws IOException {
@@ -117,7 +120,8 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
                     .put("to", Names.toText(to.node()))
                     .set("change", json.next());
         }
-        return ApiJson.answer(answer.put("next", page.next()));
+        answer.put("next", page.next());
+        return ApiJson.answer(StatusJson.withWarnings(answer, context.warningsOfPresent()));
     }
 
     private static boolean isMigration(PathChange change) {

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.history.LogLineJson;
 import org.jpmxcfs.fuse.http.WebResponse;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
@@ -26,9 +27,11 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
     private static final int SEARCH_LENGTH_MAX = 200;
 
     WebResponse status(ApiRequest request) {
-        ObjectNode status = StatusJson.tree(context.status());
-        StatusJson.addMillis(status);
-        return ApiJson.answer(status);
+        NodeStatus status = context.status();
+        ObjectNode answer = StatusJson.tree(status);
+        StatusJson.addMillis(answer);
+        status.whyNotRecording().ifPresent(reason -> answer.put("whyNotRecording", reason));
+        return ApiJson.answer(answer);
     }
 
     WebResponse health(ApiRequest request) throws IOException {
@@ -60,7 +63,7 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
         return ApiJson.answer(answer);
     }
 
-    WebResponse guests(ApiRequest request) throws Problem {
+    WebResponse guests(ApiRequest request) throws IOException {
         Optional<String> node = request.text("node", NAME_LENGTH_MAX).map(Names::ofText);
         String search =
                 request.text("search", SEARCH_LENGTH_MAX).orElse("").toLowerCase(Locale.ROOT);
@@ -87,7 +90,7 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
         ArrayNode guests = answer.putArray("guests");
         page.forEach(guest -> guests.add(json(tree, guest)));
         answer.put("next", isMore ? (Long) page.get(page.size() - 1).id() : null);
-        return ApiJson.answer(answer);
+        return ApiJson.answer(StatusJson.withWarnings(answer, context.warningsOfPresent()));
     }
 
     private ObjectNode json(Tree tree, Guest guest) {

@@ -55,7 +55,9 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         String path = request.path();
         Optional<Moment> at = request.moment("at");
         if (at.isEmpty()) {
-            return ApiJson.answer(page(request, context.tree().get(), names, path));
+            List<String> warnings = context.warningsOfPresent();
+            ObjectNode page = page(request, presentTreeWith(path, warnings), names, path);
+            return ApiJson.answer(StatusJson.withWarnings(page, warnings));
         }
         return readAt(
                 at.get(),
@@ -73,7 +75,7 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
             throws Problem {
         Attributes node = tree.find(path);
         if (node == null) {
-            throw absent(path);
+            throw absent(path, List.of());
         }
         String search =
                 request.text("search", SEARCH_LENGTH_MAX).orElse("").toLowerCase(Locale.ROOT);
@@ -142,9 +144,20 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         String path = request.path();
         Optional<Moment> at = request.moment("at");
         request.logReading(path);
-        return at.isEmpty()
-                ? content(request, context.tree().get(), path)
-                : readAt(at.get(), (then, moment) -> content(request, then, moment, path));
+        if (at.isEmpty()) {
+            List<String> warnings = context.warningsOfPresent();
+            return withWarning(content(request, presentTreeWith(path, warnings), path), warnings);
+        }
+        return readAt(at.get(), (then, moment) -> content(request, then, moment, path));
+    }
+
+    /** Refuses a missing path with the warnings, because its creation may not be recorded. */
+    private Tree presentTreeWith(String path, List<String> warnings) throws Problem {
+        Tree tree = context.tree().get();
+        if (tree.find(path) == null) {
+            throw absent(path, warnings);
+        }
+        return tree;
     }
 
     private WebResponse readAt(Moment at, PastAnswer answer) throws IOException {
@@ -167,18 +180,21 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         if (!name.equals(path)) {
             request.logReading(name);
         }
-        WebResponse content = content(request, then.tree(), name);
         // A header cannot have every name of a file.
-        return moment.warnings(name, any -> false).stream()
-                .findFirst()
-                .map(warning -> content.with("jpmxcfs-warning", warning))
-                .orElse(content);
+        return withWarning(
+                content(request, then.tree(), name), moment.warnings(name, any -> false));
+    }
+
+    private static WebResponse withWarning(WebResponse content, List<String> warnings) {
+        return warnings.isEmpty()
+                ? content
+                : content.with("jpmxcfs-warning", Printable.line(warnings.get(0)));
     }
 
     private static WebResponse content(ApiRequest request, Tree tree, String path) throws Problem {
         Attributes entry = tree.find(path);
         if (entry == null) {
-            throw absent(path);
+            throw absent(path, List.of());
         }
         if (entry.isDirectory()) {
             throw Problem.of(
@@ -194,8 +210,8 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         return WebResponse.of(200, type, bytes).with("etag", "\"" + entry.version() + "\"");
     }
 
-    private static Problem absent(String path) {
-        return Problem.of(
-                404, Printable.path(path) + ": no such file; /api/v1/history shows its past");
+    private static Problem absent(String path, List<String> warnings) {
+        String more = warnings.isEmpty() ? "/api/v1/history shows its past" : warnings.get(0);
+        return Problem.of(404, Printable.path(path) + ": no such file; " + more);
     }
 }
