@@ -114,7 +114,7 @@ public final class ObservedMachine implements AutoCloseable {
     }
 
     /** The output of a command that must succeed. */
-    String jpmxcfs(String... arguments) {
+    public String jpmxcfs(String... arguments) {
         return tryJpmxcfs(arguments).requireSuccess().out();
     }
 
@@ -127,7 +127,7 @@ public final class ObservedMachine implements AutoCloseable {
     }
 
     /** Starts an observer, and waits until it records. */
-    Process observe(String... options) throws IOException {
+    public Process observe(String... options) throws IOException {
         List<String> command = launcher("observe");
         command.addAll(List.of(options));
         Process observer = start(command, "observer.log");

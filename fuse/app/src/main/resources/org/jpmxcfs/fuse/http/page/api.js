@@ -63,9 +63,11 @@ async function send(address, options) {
 }
 
 async function reasonOf(response) {
+  const unknown = `The node answers with status ${response.status}.`;
   try {
-    return (await response.json()).detail;
+    const isText = response.headers.get('Content-Type').startsWith('text/plain');
+    return (isText ? (await response.text()).trim() : (await response.json()).detail) || unknown;
   } catch {
-    return `The node answers with status ${response.status}.`;
+    return unknown;
   }
 }

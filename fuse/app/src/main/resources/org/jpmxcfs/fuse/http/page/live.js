@@ -34,26 +34,27 @@ export function connect(since) {
   };
   stream.addEventListener('change', event => {
     lastIndex = Number(event.lastEventId);
-    tell('change', JSON.parse(event.data));
+    announce('change', JSON.parse(event.data));
   });
-  stream.addEventListener('log', event => tell('log', JSON.parse(event.data)));
+  stream.addEventListener('log', event => announce('log', JSON.parse(event.data)));
   stream.addEventListener('gap', event => {
     const gap = JSON.parse(event.data);
     lastIndex = Math.max(lastIndex, gap.to);
-    tell('gap', gap);
+    announce('gap', gap);
   });
 }
 
 function tellWhether(lost) {
   if (lost !== isLost) {
     isLost = lost;
-    tell(lost ? 'lost' : 'found');
+    announce(lost ? 'lost' : 'found');
     if (!lost) {
-      tell('gap');
+      announce('gap');
     }
   }
 }
 
-function tell(type, detail) {
+/** Passes an event on to all who follow its type. */
+export function announce(type, detail) {
   news.dispatchEvent(new CustomEvent(type, { detail }));
 }

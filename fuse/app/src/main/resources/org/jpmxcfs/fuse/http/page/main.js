@@ -1,8 +1,9 @@
 /** The frame of the page: who is logged in, which view is open, and whether the node still answers. */
 import { session } from './api.js';
-import { connect, follow } from './live.js';
+import { connect } from './live.js';
 import { current } from './route.js';
-import { report, show, withdraw } from './parts/notice.js';
+import { openBanner } from './parts/banner.js';
+import { report } from './parts/notice.js';
 import { openSearch } from './parts/search.js';
 import { openChanges } from './views/changes.js';
 import { openFiles } from './views/files.js';
@@ -51,9 +52,7 @@ async function begin() {
   connect(lastIndex);
 }
 
-const always = new AbortController().signal;
-follow('lost', () => show('node', 'This node does not answer. The page goes on when it does.'), always);
-follow('found', () => withdraw('node'), always);
+openBanner(new AbortController().signal);
 addEventListener('hashchange', turn);
 openSearch(document.getElementById('search'));
 begin().catch(report);

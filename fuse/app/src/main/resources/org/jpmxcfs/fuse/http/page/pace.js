@@ -22,7 +22,7 @@ export function oncePerFrame(draw, signal) {
 export async function repeatedly(look, pauseMillis, signal) {
   while (!signal.aborted) {
     if (!document.hidden) {
-      await look().catch(problem => problem.status === 0 || report(problem)); // live.js says that the node is silent
+      await look().catch(problem => problem.status === 0 || report(problem)); // the banner says that the node is silent
     }
     await pause(pauseMillis, signal);
   }

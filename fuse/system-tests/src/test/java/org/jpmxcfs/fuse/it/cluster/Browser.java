@@ -87,9 +87,14 @@ final class Browser implements AutoCloseable {
      * @param directory for its profile; is made
      */
     static Browser on(Lan.Host host, Path directory) throws IOException {
+        return behind(host.entering(), directory);
+    }
+
+    /** The same where a command such as {@code nsenter} runs what follows it. */
+    static Browser behind(List<String> entering, Path directory) throws IOException {
         Files.createDirectories(directory);
         Path program = directory.resolve("chromium-on-host");
-        String enter = String.join(" ", host.entering());
+        String enter = String.join(" ", entering);
         Files.writeString(program, "#!/bin/sh\nexec " + enter + " " + PROGRAM + " \"$@\"\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         LoggingPreferences logs = new LoggingPreferences();
@@ -169,6 +174,12 @@ final class Browser implements AutoCloseable {
                 Map.of(
                         "features",
                         List.of(Map.of("name", "prefers-color-scheme", "value", colours))));
+    }
+
+    /** Lets requests fail whose addresses match one of these patterns, and no others. */
+    void block(String... patterns) {
+        screen.executeCdpCommand("Network.enable", Map.of());
+        screen.executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of(patterns)));
     }
 
     /** Moves it to the zone in which it is noon, so that no day ends while it runs. */

@@ -299,7 +299,7 @@ class PageIT {
 
         // when
         cluster.member(1).kill();
-        browser.awaitText("#notices", "does not answer");
+        browser.awaitText("#banner", "does not answer");
         cluster.member(1).start();
         browser.awaitText("main", "jpmxcfs web");
         browser.open(link());

@@ -33,7 +33,7 @@ function side(label, index, now, edits, pick, restore) {
           ${isListed ? nothing : html`<option value=${index} selected>${index < edits.at(-1)?.index ? 'before all of these' : `entry ${index}`}</option>`}
         </select>
       </label>
-      <button class="restore" ?disabled=${isNewest} title=${isNewest ? 'It is like this now' : nothing} @click=${() => restore(index)}>Restore…</button>
+      <button class="restore" ?disabled=${isNewest} title=${isNewest ? 'This is the newest recorded version' : nothing} @click=${() => restore(index)}>Restore…</button>
     </div>`;
 }
 

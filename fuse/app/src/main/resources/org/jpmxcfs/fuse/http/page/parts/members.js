@@ -32,25 +32,27 @@ const COLUMNS = [
   { title: 'Version', has: member => member.version, text: member => member.version },
 ];
 
-/** All members as a table. */
-export function memberTable(members, samples) {
-  const columns = COLUMNS.filter(({ has }) => members.some(has));
+/** All members as a table. While the node that reports on them `isSilent`, only their past is known. */
+export function memberTable(members, samples, isSilent) {
+  const columns = COLUMNS.filter(({ has }) => !isSilent && members.some(has));
   return html`
     <table class="members">
       <thead>
         <tr><th>Member</th><th>Last hour</th>${columns.map(({ title }) => html`<th>${title}</th>`)}</tr>
       </thead>
-      <tbody>${members.map(member => row(member, members.length, columns, samples))}</tbody>
+      <tbody>${members.map(member => row(member, members.length, columns, samples, isSilent))}</tbody>
     </table>`;
 }
 
-function row(member, memberCount, columns, samples) {
-  const state = stateOf(member, memberCount);
+function row(member, memberCount, columns, samples, isSilent) {
+  const [state, words] = isSilent
+    ? (member.self ? ['away', 'does not answer'] : ['pending', 'unknown'])
+    : [stateOf(member, memberCount), member.online ? member.role : 'offline'];
   return html`
     <tr data-member=${member.name}>
       <th scope="row">
         <span class="dot ${state}"></span>${member.name}
-        <span class="quiet">${[member.kind, member.online ? member.role : 'offline'].filter(Boolean).join(', ')}</span>
+        <span class="quiet">${[member.kind, words].filter(Boolean).join(', ')}</span>
       </th>
       <td class="bar">${hourBar(samples, sample => stateThen(sample, member.name))}</td>
       ${columns.map(({ title, has, text }) => html`

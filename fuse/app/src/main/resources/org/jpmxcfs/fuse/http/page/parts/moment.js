@@ -6,6 +6,7 @@ import { follow } from '../live.js';
 import { oncePerFrame, onceQuiet } from '../pace.js';
 import { address, current, go } from '../route.js';
 import { moment } from '../text.js';
+import { isOutdated } from './banner.js';
 import { person } from './changes.js';
 import { editOf } from './edits.js';
 import { report, tell } from './notice.js';
@@ -50,6 +51,7 @@ export function openMoment(place, signal) {
     state.last = change.index;
     draw();
   }, signal);
+  follow('condition', draw, signal);
 
   return async ({ at }) => {
     state.index = at && Number(at);
@@ -65,17 +67,18 @@ export function openMoment(place, signal) {
 
 function bar({ first, last, start, index, change }, on) {
   const isPast = index !== undefined;
+  const newest = isOutdated() ? 'Last known state' : 'Now';
   return html`
     <div class="moment ${isPast ? 'past' : ''}">
       <button @click=${on.step(-1)} ?disabled=${(index ?? last) <= first} aria-label="One entry back">‹</button>
       <div class="scale">
         <input type="range" aria-label="The tree as it was" min=${first} max=${last} .value=${live(String(index ?? last))} @input=${on.slide}>
-        <time>${start ? moment(start) : nothing}</time> <span>now</span>
+        <time>${start ? moment(start) : nothing}</time> <span>${newest.toLowerCase()}</span>
       </div>
       <button @click=${on.step(1)} ?disabled=${!isPast} aria-label="One entry on">›</button>
-      <output>${isPast ? then(index, start, change) : html`<b>Now</b> <span class="quiet">slide to see the tree as it was</span>`}</output>
+      <output>${isPast ? then(index, start, change) : html`<b>${newest}</b> <span class="quiet">slide to see the tree as it was</span>`}</output>
       <input type="datetime-local" aria-label="The tree as it was at a time" @change=${on.pick}>
-      ${isPast ? html`<button class="now" @click=${on.now}>Back to now</button>` : nothing}
+      ${isPast ? html`<button class="now" @click=${on.now}>Back to ${newest.toLowerCase()}</button>` : nothing}
     </div>`;
 }
 

@@ -5,42 +5,42 @@ import { keepPlace } from '../login-place.js';
 const SHOWN_MILLIS = 8_000;
 
 const place = document.getElementById('notices');
-const notices = new Map(); // by what they are about: one at a time of each
+const notices = new Map(); // the kind of each text
 
 /** Shows a message for some seconds. */
 export function tell(text, kind = 'good') {
-  show(text, text, kind);
-  setTimeout(() => withdraw(text), SHOWN_MILLIS);
-}
-
-/** Shows a message until it is withdrawn. */
-export function show(about, text, kind = 'bad') {
-  notices.set(about, { text, kind });
+  notices.set(text, kind);
   draw();
+  setTimeout(() => {
+    notices.delete(text);
+    draw();
+  }, SHOWN_MILLIS);
 }
 
-/** Takes a message away. */
-export function withdraw(about) {
-  notices.delete(about);
-  draw();
-}
-
-/** Says why something could not be done. What was given up on purpose is no news. */
+/** Says why something could not be done. */
 export function report(problem) {
+  const reason = reasonOf(problem);
+  if (reason) {
+    tell(reason, 'bad');
+  }
+}
+
+/** Why something could not be done. Empty if it was given up on purpose, or if the login page opens instead. */
+export function reasonOf(problem) {
   if (problem.name === 'AbortError') {
-    return;
+    return '';
   }
   if (problem.status === 401) {
     keepPlace(location.hash);
     location.assign('/login');
-    return;
+    return '';
   }
   if (problem.status === undefined) {
     throw problem; // a fault of this page: it belongs into the console
   }
-  tell(problem.message, 'bad');
+  return problem.message;
 }
 
 function draw() {
-  render([...notices.values()].map(({ text, kind }) => html`<p class="notice ${kind}">${text}</p>`), place);
+  render([...notices].map(([text, kind]) => html`<p class="notice ${kind}">${text}</p>`), place);
 }

@@ -9,11 +9,11 @@ import { blameList } from './blame.js';
 import { author, guestText, isGuestPath } from './changes.js';
 import { comparison } from './comparison.js';
 import { editOf } from './edits.js';
-import { report } from './notice.js';
+import { reasonOf } from './notice.js';
 import { proposeRestore } from './restore.js';
 import { reveal } from './reveal.js';
 import { timeline } from './timeline.js';
-import { listed } from './waiting.js';
+import { failed, listed } from './waiting.js';
 
 const PAGE = 200;
 const QUIET_MILLIS = 150;
@@ -32,15 +32,23 @@ export function openPlace(place, signal) {
     }
   }, signal);
 
+  const fail = problem => {
+    const failure = reasonOf(problem);
+    if (failure) {
+      shown.failure = failure;
+      draw();
+    }
+  };
+
   const turnTo = route => {
     asking.abort();
     asking = new AbortController();
-    if (route.path !== shown.route.path || route.at !== shown.route.at) {
+    if (route.path !== shown.route.path || route.at !== shown.route.at || shown.failure) {
       shown = { route, changes: [], edits: [], isRevealed: false };
-      readAll(asking.signal).catch(report);
+      readAll(asking.signal).catch(fail);
     } else {
       shown.route = route;
-      readShown(asking.signal).catch(report);
+      readShown(asking.signal).catch(fail);
     }
   };
   const readAll = async stop => {
@@ -53,7 +61,7 @@ export function openPlace(place, signal) {
   const readShown = async stop => {
     const edits = shown.changes.map(editOf);
     const range = rangeOf(shown.route, edits);
-    Object.assign(shown, { edits, range });
+    Object.assign(shown, { edits, range, failure: '' });
     draw();
     if (isHidden(shown) || !edits.length) {
       return;
@@ -62,7 +70,7 @@ export function openPlace(place, signal) {
     draw();
   };
 
-  const again = () => readAll(asking.signal).catch(report);
+  const again = () => readAll(asking.signal).catch(fail);
   const on = {
     pick: ({ from, to }) => {
       const { path, at } = shown.route;
@@ -71,12 +79,12 @@ export function openPlace(place, signal) {
     restore: index => proposeRestore(shown.route.path, index, momentOf(index, shown.edits), isHidden(shown)),
     reveal: () => {
       shown.isRevealed = true;
-      readShown(asking.signal).catch(report);
+      readShown(asking.signal).catch(fail);
     },
     more: async () => {
       const { changes, next } = await ask('history', { path: shown.route.path, before: shown.next, limit: PAGE, edits: true }, signal);
       Object.assign(shown, { changes: [...shown.changes, ...changes], next });
-      readShown(asking.signal).catch(report);
+      readShown(asking.signal).catch(fail);
     },
   };
   const againSoon = onceQuiet(again, QUIET_MILLIS, signal);
@@ -135,17 +143,18 @@ function momentOf(index, edits) {
 }
 
 function page(shown, on) {
-  const { route, node, edits, next, range } = shown;
+  const { route, node, edits, next, range, failure } = shown;
   return html`
     <header class="place">
       <h1>${crumbs(route)}${guestText(node?.guestName)}</h1>
       ${edits.length ? html`<p class="quiet">${state(node, edits[0])}</p>` : nothing}
     </header>
+    ${failed(failure)}
     ${edits.length ? html`
       <div class="history">
         ${timeline(edits, route, range.edit, node?.kind === 'directory', next && on.more)}
         <section class="detail" aria-label="Difference">${detail(shown, on)}</section>
-      </div>` : html`<p class="empty">${without(shown)}</p>`}`;
+      </div>` : failure ? nothing : html`<p class="empty">${without(shown)}</p>`}`;
 }
 
 function crumbs({ path, at }) {

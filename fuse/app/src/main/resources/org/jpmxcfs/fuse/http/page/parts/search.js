@@ -78,6 +78,6 @@ function box({ text, found, chosen, isOpen }, on) {
     <ul id="found" role="listbox" aria-label="Found" ?hidden=${!isOpen}>
       ${found.map((entry, at) => html`
         <li id="found-${at}" role="option" aria-selected=${at === chosen} @mousedown=${() => on.choose(entry)}>${pathText(entry.path, entry.guestName)}</li>`)}
-      ${found.length ? nothing : html`<li class="empty">No path or guest contains “${text}” now.</li>`}
+      ${found.length ? nothing : html`<li class="empty">No path or guest contains “${text}”.</li>`}
     </ul>`;
 }

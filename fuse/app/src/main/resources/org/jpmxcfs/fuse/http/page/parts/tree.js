@@ -5,9 +5,10 @@ import { ask } from '../api.js';
 import { follow } from '../live.js';
 import { oncePerFrame, onceQuiet } from '../pace.js';
 import { address } from '../route.js';
-import { report } from './notice.js';
+import { reasonOf, report } from './notice.js';
 import { guestText } from './changes.js';
 import { reveal } from './reveal.js';
+import { failed } from './waiting.js';
 
 const PAGE = 200;
 const PAGE_MAX = 1_000;
@@ -23,11 +24,12 @@ export function openTree(place, signal) {
   const read = new Map(); // what was read of each open directory: its entries, and where they go on
   const opened = new Set(['']);
   let at;
+  let failure = ''; // why the root cannot be read
   let selected;
   let isNewlySelected = false;
 
   const draw = oncePerFrame(() => {
-    render(html`<ul role="tree" aria-label="Files" @keydown=${onKey}>${level('', 1)}</ul>`, place);
+    render(html`${failed(failure)}<ul role="tree" aria-label="Files" @keydown=${onKey}>${level('', 1)}</ul>`, place);
     const link = place.querySelector('[aria-selected="true"] > a');
     if (link && isNewlySelected) {
       reveal(link, place);
@@ -45,6 +47,11 @@ export function openTree(place, signal) {
     }
   };
   const isUnread = ({ path, kind }) => kind === 'directory' && opened.has(path) && !read.has(path);
+
+  const loadRoot = () => load('').then(() => '', reasonOf).then(reason => {
+    failure = reason;
+    draw();
+  });
 
   const toggle = path => {
     if (opened.delete(path)) {
@@ -96,7 +103,7 @@ export function openTree(place, signal) {
     load(path, { limit: Math.min(PAGE_MAX, Math.max(PAGE, entries.length)) }).catch(() => read.delete(path))));
   const rereadSoon = onceQuiet(reread, QUIET_MILLIS, signal);
   follow('change', change => at ?? ((KINDS_THAT_RENAME.includes(change.kind) || change.guestName) && rereadSoon()), signal);
-  follow('gap', reread, signal);
+  follow('gap', () => (read.has('') ? reread() : loadRoot()), signal);
 
   return route => {
     if (selected !== route.path) {
@@ -107,7 +114,7 @@ export function openTree(place, signal) {
     if (at !== route.at || !read.size) {
       at = route.at;
       read.clear();
-      load('').catch(report);
+      loadRoot();
     } else {
       Promise.all([...read.values()].flatMap(({ entries }) => entries).filter(isUnread).map(entry => load(entry.path))).catch(report);
       draw();

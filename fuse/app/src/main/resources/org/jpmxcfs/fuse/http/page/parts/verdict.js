@@ -6,7 +6,8 @@ const STATES = { OK: 'well', WARNING: 'slow', UNKNOWN: 'slow', CRITICAL: 'away' 
 
 /** Shows the daemon's verdict, which is that of `jpmxcfs health`; `health` is undefined until it has answered. */
 export function verdict(health, status, members, findings) {
-  const faults = health?.reasons.filter(({ level }) => level !== 'OK').map(({ text }) => text) ?? [];
+  const words = ({ text }) => (text === status.whyNotRecording ? 'Not recording' : text); // the banner has the reason
+  const faults = health?.reasons.filter(({ level }) => level !== 'OK').map(words) ?? [];
   const state = health ? STATES[health.level] : 'pending';
   const well = findings?.length ? 'The service is healthy' : 'All is well';
   return html`
@@ -14,6 +15,14 @@ export function verdict(health, status, members, findings) {
       <h1><span class="dot ${state}"></span>${health ? faults[0] ?? well : 'Checking the health…'}</h1>
       ${faults.slice(1).map(fault => html`<p>${fault}</p>`)}
       <p>${summary(status, members)}</p>
+    </section>`;
+}
+
+/** Stands for the verdict while the node does not answer. */
+export function unknownVerdict() {
+  return html`
+    <section class="verdict pending" aria-label="Verdict">
+      <h1><span class="dot pending"></span>The health is unknown</h1>
     </section>`;
 }
 

@@ -7,8 +7,8 @@ import { address, go } from '../route.js';
 import { blameList } from '../parts/blame.js';
 import { changeList } from '../parts/changes.js';
 import { logList } from '../parts/log.js';
-import { report } from '../parts/notice.js';
-import { listed } from '../parts/waiting.js';
+import { reasonOf, report } from '../parts/notice.js';
+import { listed, withFailure } from '../parts/waiting.js';
 
 const PAGE = 200;
 const LINES_SHOWN = 100;
@@ -22,7 +22,7 @@ const MOUNT = /^\/etc\/pve(?=\/|$)/;
 
 /** Opens the changes in `place`; returns a function that shows where an address leads. They follow what happens. */
 export function openChanges(place, signal) {
-  const known = { route: {}, changes: undefined, next: null, isExtended: false, blame: undefined, refusal: '', lines: undefined };
+  const known = { route: {}, listedRoute: undefined, changes: undefined, next: null, isExtended: false, blame: undefined, refusal: '', lines: undefined };
   const draw = oncePerFrame(() => render(page(known, on), place), signal);
   const take = found => {
     Object.assign(known, found);
@@ -54,13 +54,14 @@ export function openChanges(place, signal) {
     const takeIfCurrent = found => route === known.route && take(found);
     try {
       const page = await renewed(route);
-      const blame = route.guest && await ask('blame', { guest: route.guest, at: route.until }, signal);
-      takeIfCurrent({ ...(known.isExtended ? joined(page, known) : page), unsearched: page.unsearched, warnings: page.warnings, blame, refusal: '' });
+      const blame = route.guest && await blameOf(route, signal);
+      takeIfCurrent({ ...(known.isExtended ? joined(page, known) : page), unsearched: page.unsearched, blame, refusal: '', failure: '', listedRoute: route });
     } catch (problem) {
+      const none = { changes: [], next: null, unsearched: undefined, blame: undefined };
       if (UNUSABLE.includes(problem.status)) {
-        takeIfCurrent({ changes: [], next: null, unsearched: undefined, blame: undefined, refusal: problem.message });
+        takeIfCurrent({ ...none, refusal: problem.message, failure: '' });
       } else {
-        report(problem);
+        takeIfCurrent({ ...(route === known.listedRoute ? {} : none), failure: reasonOf(problem) });
       }
     }
   };
@@ -88,12 +89,20 @@ export function openChanges(place, signal) {
     readSoon(); // it may name the user of a change
   }, signal);
   follow('gap', read, signal);
-  ask('log', { limit: LINES_SHOWN }, signal).then(take, report);
+  const readLog = () => withFailure('logFailure', ask('log', { limit: LINES_SHOWN }, signal)).then(take);
+  follow('gap', readLog, signal);
+  readLog();
   return route => {
     Object.assign(known, { route, isExtended: false });
     showFilters(place, route);
     read();
   };
+}
+
+/** The settings of the guest. Without a time, their only warning is that of the banner. */
+async function blameOf({ guest, until }, signal) {
+  const blame = await ask('blame', { guest, at: until }, signal);
+  return until ? blame : { ...blame, warnings: [] };
 }
 
 /** A page, continued by what another has before its end. A change that has got further steps is in the newer one. */
@@ -114,7 +123,7 @@ function isFiltered({ path, guest, setting, by, until }) {
   return [path, guest, setting, by, until].some(Boolean);
 }
 
-function page({ route, changes, next, unsearched, warnings = [], blame, refusal, lines }, on) {
+function page({ route, changes, next, unsearched, blame, refusal, failure, lines, logFailure }, on) {
   const field = (name, label, hint) => html`
     <label>${label} <input type="search" name=${name} placeholder=${hint} value=${route[name] ?? ''} @input=${on[name]}></label>`;
   return html`
@@ -128,9 +137,8 @@ function page({ route, changes, next, unsearched, warnings = [], blame, refusal,
           ${field('by', 'By', 'user, program')}
           <label>Until <input type="datetime-local" value=${route.until ? localTime(route.until) : ''} @change=${on.until}></label>
         </div>
-        ${warnings.map(warning => html`<p class="notice bad">${warning}</p>`)}
         ${unsearched ? html`<p class="quiet">${unsearched}</p>` : nothing}
-        ${listed(changes, changeList, refusal || (isFiltered(route) ? 'No such change is recorded.' : 'No change is recorded.'))}
+        ${listed(changes, changeList, refusal || (isFiltered(route) ? 'No such change is recorded.' : 'No change is recorded.'), failure)}
         ${next ? html`<button class="more" @click=${on.more}>Older</button>` : nothing}
       </section>
       <section class="card">
@@ -138,7 +146,7 @@ function page({ route, changes, next, unsearched, warnings = [], blame, refusal,
           <h2>${blame.guest.destroyed && !route.until ? 'Last settings' : 'Settings'} of ${blame.guest.object}</h2>
           ${blameList(blame)}` : html`
           <h2>Cluster log</h2>
-          ${listed(lines, logList, 'No lines yet.')}`}
+          ${listed(lines, logList, 'No lines yet.', logFailure)}`}
       </section>
     </div>`;
 }

@@ -7,7 +7,7 @@ import { address } from '../route.js';
 import { counted, moment, number } from '../text.js';
 import { guestText, person } from '../parts/changes.js';
 import { report } from '../parts/notice.js';
-import { listed } from '../parts/waiting.js';
+import { failed, listed, withFailure } from '../parts/waiting.js';
 
 const GUEST_KINDS = { qemu: 'VM', lxc: 'container' };
 const PAGE = 200;
@@ -16,7 +16,7 @@ const QUIET_MILLIS = 150;
 
 /** Opens the guests in `place`; they follow what happens until `signal` is aborted. */
 export function openGuests(place, signal) {
-  const known = { total: 0, nodes: [], guests: [], next: null, moves: undefined, node: undefined, search: '' };
+  const known = { total: undefined, nodes: [], guests: [], next: null, moves: undefined, node: undefined, search: '' };
   const draw = oncePerFrame(() => render(page(known, on), place), signal);
   const take = found => {
     Object.assign(known, found);
@@ -24,8 +24,8 @@ export function openGuests(place, signal) {
   };
   const asked = more => ask('guests', { node: known.node, search: known.search, limit: PAGE, ...more }, signal);
   const read = () => {
-    asked().then(take, report);
-    ask('guests/moves', { limit: MOVES_SHOWN }, signal).then(({ moves }) => take({ moves }), report);
+    withFailure('failure', asked()).then(take);
+    withFailure('movesFailure', ask('guests/moves', { limit: MOVES_SHOWN }, signal).then(({ moves }) => ({ moves }))).then(take);
   };
   const readSoon = onceQuiet(read, QUIET_MILLIS, signal);
   const on = {
@@ -45,16 +45,17 @@ export function openGuests(place, signal) {
   read();
 }
 
-function page({ total, nodes, guests, next, moves, node }, on) {
+function page({ total, nodes, guests, next, failure, moves, movesFailure, node }, on) {
   return html`
     <div class="columns">
       <section class="card">
-        <h1>${counted(total, 'guest')}</h1>
+        <h1>${total === undefined ? 'Guests' : counted(total, 'guest')}</h1>
         <div class="filters">
           ${nodes.map(({ name, guests: count }) => html`
             <button aria-pressed=${name === node} @click=${() => on.node(name)}>${name} <b>${number(count)}</b></button>`)}
           <input type="search" placeholder="Name or number" aria-label="Name or number of a guest" @input=${on.search}>
         </div>
+        ${failed(failure)}
         <ul class="guests">
           ${guests.map(guest => html`
             <li><a href=${address('files', guest.path)}><b>${guest.id}</b>${guestText(guest.name)} <span class="quiet">${GUEST_KINDS[guest.type] ?? guest.type} on ${guest.node}</span></a></li>`)}
@@ -63,7 +64,7 @@ function page({ total, nodes, guests, next, moves, node }, on) {
       </section>
       <section class="card">
         <h2>Moves</h2>
-        ${listed(moves, all => html`<ol class="moves">${all.map(move)}</ol>`, 'No move of a guest is recorded.')}
+        ${listed(moves, all => html`<ol class="moves">${all.map(move)}</ol>`, 'No move of a guest is recorded.', movesFailure)}
       </section>
     </div>`;
 }

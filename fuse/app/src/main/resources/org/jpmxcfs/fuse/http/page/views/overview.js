@@ -4,13 +4,14 @@ import { ask } from '../api.js';
 import { follow } from '../live.js';
 import { oncePerFrame, onceQuiet, repeatedly } from '../pace.js';
 import { address } from '../route.js';
+import { isSilent } from '../parts/banner.js';
 import { changeList } from '../parts/changes.js';
 import { baselineCard, findingsCard, trialCard } from '../parts/intended.js';
 import { logList } from '../parts/log.js';
 import { memberTable } from '../parts/members.js';
 import { report } from '../parts/notice.js';
-import { verdict } from '../parts/verdict.js';
-import { listed } from '../parts/waiting.js';
+import { unknownVerdict, verdict } from '../parts/verdict.js';
+import { listed, withFailure } from '../parts/waiting.js';
 
 const LOOK_AGAIN_MILLIS = 2_000;
 const SAMPLES_AGAIN_MILLIS = 10_000;
@@ -51,11 +52,11 @@ export function openOverview(place, signal) {
     const { samples } = await ask('samples', {}, signal);
     take({ samples });
   };
-  const readChanges = () => ask('changes', { limit: CHANGES_SHOWN }, signal).then(({ changes }) => take({ changes }), report);
+  const readChanges = () => withFailure('changesFailure', ask('changes', { limit: CHANGES_SHOWN }, signal)).then(take);
   const read = () => {
     readChanges();
     ask('check', {}, signal).then(({ findings }) => take({ findings }), report);
-    ask('log', { limit: LINES_SHOWN }, signal).then(({ lines }) => take({ lines }), report);
+    withFailure('logFailure', ask('log', { limit: LINES_SHOWN }, signal)).then(take);
   };
 
   const readChangesSoon = onceQuiet(readChanges, QUIET_MILLIS, signal);
@@ -63,27 +64,28 @@ export function openOverview(place, signal) {
   follow('log', readChangesSoon, signal); // a line may name the user of a change
   follow('log', line => take({ lines: [line, ...(known.lines ?? [])].slice(0, LINES_SHOWN) }), signal);
   follow('gap', read, signal);
+  follow('condition', draw, signal);
   draw();
   repeatedly(look, LOOK_AGAIN_MILLIS, signal);
   repeatedly(sample, SAMPLES_AGAIN_MILLIS, signal);
   read();
 }
 
-function page({ status, health, members, samples, changes, lines, findings }) {
+function page({ status, health, members, samples, changes, changesFailure, lines, logFailure, findings }) {
   return html`
-    ${verdict(health, status, members, findings)}
+    ${isSilent() ? unknownVerdict() : verdict(health, status, members, findings)}
     ${trialCard(status.trial)}
-    <section class="card">${memberTable(members, samples)}</section>
+    <section class="card">${memberTable(members, samples, isSilent())}</section>
     ${baselineCard(status.baseline)}
     ${findingsCard(findings)}
     <div class="columns">
       <section class="card">
         <h2>What changed <a href=${address('changes')}>All changes</a></h2>
-        ${listed(changes, changeList, 'No change is recorded.')}
+        ${listed(changes, changeList, 'No change is recorded.', changesFailure)}
       </section>
       <section class="card">
         <h2>Cluster log</h2>
-        ${listed(lines, logList, 'No lines yet.')}
+        ${listed(lines, logList, 'No lines yet.', logFailure)}
       </section>
     </div>`;
 }
