@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -75,8 +76,7 @@ public final class DaemonWait {
     /** Returns once there is an answer, or throws why the wait for it ends. */
     @FunctionalInterface
     private interface Wait {
-        void until(FutureTask<?> answer)
-                throws SocketTimeoutException, InterruptedException, ExecutionException;
+        void until(FutureTask<?> answer) throws SocketTimeoutException, InterruptedException;
     }
 
     /** A call that only the daemon's answer ends. */
@@ -117,6 +117,16 @@ public final class DaemonWait {
         DaemonThreads.create("daemon-call", answer).start();
         try {
             wait.until(answer);
+            return resultOf(answer);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    /** Waits for the result of a call, and throws what the call has thrown. */
+    static <T> T resultOf(Future<T> answer) throws IOException, InterruptedException {
+        try {
             return answer.get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RuntimeException unchecked) {
@@ -125,15 +135,12 @@ public final class DaemonWait {
             throw failed.getCause() instanceof IOException known
                     ? known
                     : new IOException(failed.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
         }
     }
 
     private static void awaitWhileBusy(
             FutureTask<?> answer, Path socket, Duration usual, Duration extension)
-            throws SocketTimeoutException, InterruptedException, ExecutionException {
+            throws SocketTimeoutException, InterruptedException {
         if (awaitDone(answer, usual)) {
             return;
         }
@@ -158,7 +165,7 @@ public final class DaemonWait {
     }
 
     private static void awaitUnlessBlocked(FutureTask<?> answer, Path socket)
-            throws BlockedException, InterruptedException, ExecutionException {
+            throws BlockedException, InterruptedException {
         if (awaitDone(answer, SAMPLE_PERIOD.multipliedBy(SAMPLE_COUNT / 2))) {
             return;
         }
@@ -182,10 +189,12 @@ public final class DaemonWait {
         }
     }
 
-    private static boolean awaitDone(FutureTask<?> answer, Duration limit)
-            throws InterruptedException, ExecutionException {
+    /** Whether a call ends in time, with a result or a failure. */
+    static boolean awaitDone(Future<?> answer, Duration limit) throws InterruptedException {
         try {
             answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (ExecutionException failed) {
             return true;
         } catch (TimeoutException late) {
             return false;

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.OtherNodes;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.libc.ResidentMemory;
 import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
@@ -65,7 +66,7 @@ public final class Node extends NodePart implements Mounted {
 
     /** Removes the status entries that the observer of this machine has left in pmxcfs. */
     public static void withdrawObserver() throws IOException {
-        new ReportStore.OfPmxcfs().withdrawAll();
+        new ReportStore.OfPmxcfs(new PmxcfsCalls(NodeConfig.Mount.POINT_OF_SYSTEM)).withdrawAll();
     }
 
     private synchronized void start(ProgressListener progress) throws IOException {

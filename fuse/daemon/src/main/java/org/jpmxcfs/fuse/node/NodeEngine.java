@@ -31,6 +31,7 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
@@ -79,6 +80,7 @@ final class NodeEngine extends NodePart
     private final NodeConfig config;
     private final NodeStorage storage;
     private final StatusEntries entries;
+    private final PmxcfsCalls pmxcfs; // used only by an observer
     private final Optional<AuditTrail.Relay> relay;
     private final ReplaceableSequencer sequencer;
     private final Optional<NodeMetrics> metrics;
@@ -108,13 +110,13 @@ final class NodeEngine extends NodePart
         completeSwitchover(notices);
         membership = new AtomicReference<>(MemberList.single(config.nodeName()));
         entries = new StatusEntries(nodeName(), () -> System.nanoTime() / NANOS_PER_SECOND);
+        pmxcfs = new PmxcfsCalls(config.place());
         ordering = newOrdering(mode, member);
         started(this::stopOrdering);
         relay =
                 ordering instanceof ObservedNode observer
                         ? Optional.of(
-                                new HashRelay(
-                                        entries, new ReportStore.OfPmxcfs(), observer::otherNodes))
+                                new HashRelay(entries, newReportStore(), observer::otherNodes))
                         : Optional.empty();
         sequencer = new ReplaceableSequencer(ordering.sequencer());
         metrics =
@@ -256,6 +258,13 @@ final class NodeEngine extends NodePart
     /** Takes changes, whichever engine is in use. */
     Sequencer sequencer() {
         return sequencer;
+    }
+
+    /** The status entries that reach the other nodes, for one thread. */
+    ReportStore newReportStore() {
+        return config.observed().isPresent()
+                ? new ReportStore.OfPmxcfs(pmxcfs)
+                : new ReportStore.OfDaemon(entries);
     }
 
     /** Counts and times the changes; empty if no service uses them. */
@@ -438,8 +447,8 @@ final class NodeEngine extends NodePart
                     storage.journal(),
                     storage.materializer(),
                     config.observed().get(),
-                    config.place(),
-                    new ReportStore.OfPmxcfs());
+                    pmxcfs,
+                    newReportStore());
         }
         if (config.engine() != Engine.LOCAL
                 && (stored.isPresent() || storage.lostMembership().isEmpty())) {

@@ -123,10 +123,7 @@ final class NodeServices extends NodePart {
     }
 
     private HistoryDemand historyDemand() {
-        ReportStore store =
-                config.observed().isPresent()
-                        ? new ReportStore.OfPmxcfs()
-                        : new ReportStore.OfDaemon(engine.entries());
+        ReportStore store = engine.newReportStore();
         return new HistoryDemand(
                 () -> storage.tree().appliedIndex(),
                 index -> storage.materializer().hasLastingChangeAfter(index),

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +29,14 @@ import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
+import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.sqlite.PeerDatabase;
@@ -61,6 +65,7 @@ class ObservedNodeTest {
     @TempDir private Path directory;
     private Path database;
     private Path mount;
+    private PmxcfsCalls pmxcfs;
     private PeerDatabase peer;
     private StoredNode node;
     private ObservedNode observer;
@@ -79,6 +84,7 @@ class ObservedNodeTest {
     }
 
     private void begin(LongSupplier nanoClock) throws IOException {
+        pmxcfs = new PmxcfsCalls(mount);
         observer =
                 new ObservedNode(
                         "node1",
@@ -86,7 +92,7 @@ class ObservedNodeTest {
                         node.journal,
                         node.materializer,
                         database,
-                        mount,
+                        pmxcfs,
                         new ReportStore.OfDaemon(new StatusEntries("node1", () -> 0)),
                         nanoClock);
         observer.begin(null);
@@ -307,10 +313,10 @@ class ObservedNodeTest {
         ClaimLedger ledger = new ClaimLedger("node1", node.materializer, System::nanoTime);
         ChangeAuthors nobody =
                 new ChangeAuthors(
-                        directory,
+                        pmxcfs,
                         node.materializer::tree,
                         ledger.nodes(),
-                        new PeerLog(directory),
+                        new PeerLog(pmxcfs),
                         new RequestUsers(
                                 directory.resolve("access.log"),
                                 "node1",
@@ -436,6 +442,40 @@ class ObservedNodeTest {
 
         // then
         assertEquals(Optional.empty(), observer.trouble());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldRecordTheLastChangeBeforeAHangOfPmxcfsAndGoOnAfterIt() throws Exception {
+        // given a save on another node, whose user is looked up in the cluster log
+        String conf = "nodelist {\n  node {\n    name: node3\n    nodeid: 3\n  }\n}\n";
+        peer.write(peer.create(0, "corosync.conf"), 0, "corosync.conf", bytes(conf));
+        long node3 = peer.makeDirectory(peer.makeDirectory(0, "nodes"), "node3");
+        long guests = peer.makeDirectory(node3, "qemu-server");
+        Files.createSymbolicLink(mount.resolve("local"), Path.of("nodes/node1"));
+        awaitEquality();
+
+        // when nothing answers a read of that log
+        Path log = mount.resolve(".clusterlog");
+        assertEquals(0, new ProcessBuilder("mkfifo", log.toString()).start().waitFor());
+        peer.create(guests, "100.conf.tmp.5");
+
+        // then
+        awaitEquality();
+        Until.holds("hung", () -> observer.trouble().equals(PmxcfsState.HUNG.trouble()));
+        assertFalse(observer.isQuorate());
+        observer.catchUp();
+        Mutation create = new Mutation.Create(Location.of("refused"));
+        assertEquals(Refusal.TIMED_OUT, observer.submit(create).refusal());
+
+        // when
+        RandomAccessFile writer = new RandomAccessFile(log.toFile(), "rw");
+        Files.delete(log);
+        writer.close();
+
+        // then
+        Until.holds("recovered", () -> observer.trouble().isEmpty());
+        assertFalse(Files.exists(mount.resolve("refused")));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.cluster.observer;
 
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClusterNodes;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.HaState;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
@@ -59,7 +59,7 @@ final class ChangeAuthors implements AutoCloseable {
     record Change(int node, long seconds, String path, Mutation mutation, Arrival arrival) {}
 
     ChangeAuthors(
-            Path mountPoint,
+            PmxcfsCalls pmxcfs,
             Supplier<Tree> tree,
             ClusterNodes nodes,
             PeerLog log,
@@ -68,7 +68,7 @@ final class ChangeAuthors implements AutoCloseable {
         this.tree = tree;
         this.nodes = nodes;
         this.log = log;
-        this.writers = new LocalWriters(mountPoint, tree);
+        this.writers = new LocalWriters(pmxcfs, tree);
     }
 
     RequestUsers requests() {
@@ -102,7 +102,7 @@ final class ChangeAuthors implements AutoCloseable {
                 return false;
             }
             LockSupport.parkNanos(LOG_WAIT_NANOS);
-            log.read();
+            log.refresh();
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.cluster.observer;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.machine.libc.DirectoryEvents;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.TreePaths;
@@ -36,7 +36,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
 
     private static final int PATHS_MAX = 16 << 10;
 
-    private final Path mountPoint;
+    private final PmxcfsCalls pmxcfs;
     private final Supplier<Tree> tree;
     private final Processes processes = new Processes();
     private final Map<String, List<Event>> events = new HashMap<>(); // by path; guarded by this
@@ -44,6 +44,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     private final Map<String, NewDirectory> newDirectories = new HashMap<>(); // guarded by this
     private long lostNanos = System.nanoTime(); // up to then events are missing; guarded by this
     private volatile DirectoryEvents source; // null while the kernel names no processes
+    private volatile boolean lacksWatches; // pmxcfs hung when a directory was to be watched
     private String refusal = ""; // why it last refused
 
     private record NewDirectory(Author maker, long watchedNanos) {}
@@ -61,24 +62,27 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
         }
     }
 
-    LocalWriters(Path mountPoint, Supplier<Tree> tree) {
-        this.mountPoint = mountPoint;
+    LocalWriters(PmxcfsCalls pmxcfs, Supplier<Tree> tree) {
+        this.pmxcfs = pmxcfs;
         this.tree = tree;
     }
 
     /** Watches the present mount, which is another one after each start of pmxcfs. */
     void followMount() {
-        if (source != null && source.isWatching()) {
-            return;
-        }
-        closeSource();
-        if (!MountedChanges.isRunning(mountPoint)) {
-            return;
-        }
         try {
-            source = DirectoryEvents.of(mountPoint, this);
-            refusal = "";
-            watchDirectories();
+            if (source == null || !pmxcfs.brief(source::isWatching)) {
+                closeSource();
+                if (!pmxcfs.brief(pmxcfs::readState).isReadable()) {
+                    return;
+                }
+                source = pmxcfs.brief(() -> DirectoryEvents.of(pmxcfs.mountPoint(), this));
+                refusal = "";
+                watchDirectories();
+            } else if (lacksWatches) {
+                watchDirectories();
+            }
+        } catch (PmxcfsCalls.NoAnswerException hung) {
+            // The next call tries again.
         } catch (IOException e) {
             if (!refusal.equals(e.getMessage())) {
                 refusal = e.getMessage();
@@ -89,6 +93,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
 
     /** Watches all directories of the tree. */
     void watchDirectories() {
+        lacksWatches = false;
         Tree now = tree.get();
         now.entries().stream()
                 .filter(Attributes::isDirectory)
@@ -116,7 +121,11 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     private void watch(String directory) {
         DirectoryEvents watching = source;
         if (watching != null && directory != null && !isOfLocks(directory)) {
-            watching.watch(directory);
+            try {
+                pmxcfs.lengthy(() -> watching.watch(directory));
+            } catch (IOException hung) {
+                lacksWatches = true;
+            }
         }
     }
 

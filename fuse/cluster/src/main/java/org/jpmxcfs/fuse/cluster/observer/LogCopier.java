@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
 import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.materializer.views.LogLine;
@@ -108,12 +109,14 @@ final class LogCopier implements AutoCloseable {
     }
 
     /** Without IPC the newest lines must do, and the recorder marks what is missing. */
-    private List<LogLine> readRing(List<LogLine> newest) {
+    private List<LogLine> readRing(List<LogLine> newest) throws PmxcfsCalls.NoAnswerException {
         ringReadNanos = nanoClock.getAsLong();
         try {
             List<LogLine> all = PeerLog.parse(ring.dump());
             ringTrouble = "";
             return all.size() < newest.size() ? newest : all; // pmxcfs has just restarted
+        } catch (PmxcfsCalls.NoAnswerException hung) {
+            throw hung; // it keeps its lines, and the next poll reads them
         } catch (IOException e) {
             String reason = FailureText.of(e);
             if (!reason.equals(ringTrouble)) {

@@ -7,16 +7,15 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
+import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
@@ -26,44 +25,27 @@ import org.jpmxcfs.materializer.tree.Tree;
 
 /** Makes changes through the mount of pmxcfs. */
 final class MountedChanges {
-    private static final String OWN_NODE = "local"; // a link that is always there
-
-    private final Path mountPoint;
+    private final PmxcfsCalls pmxcfs;
     private final Supplier<Tree> tree;
 
-    MountedChanges(Path mountPoint, Supplier<Tree> tree) {
-        this.mountPoint = mountPoint;
+    MountedChanges(PmxcfsCalls pmxcfs, Supplier<Tree> tree) {
+        this.pmxcfs = pmxcfs;
         this.tree = tree;
     }
 
-    /** Whether pmxcfs answers at a mount point. */
-    static boolean isRunning(Path mountPoint) {
-        return Files.isSymbolicLink(mountPoint.resolve(OWN_NODE));
-    }
-
-    /** Whether pmxcfs is running, and has quorum. The mode of the root does not show that. */
-    boolean isWritable() {
-        try {
-            return Files.getPosixFilePermissions(
-                            mountPoint.resolve(OWN_NODE), LinkOption.NOFOLLOW_LINKS)
-                    .contains(PosixFilePermission.OWNER_WRITE);
-        } catch (IOException unreachable) {
-            return false;
-        }
-    }
-
-    /** Why pmxcfs accepts no changes; empty if it does. */
-    Optional<String> trouble() {
-        if (isWritable()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                isRunning(mountPoint)
-                        ? "pmxcfs has no quorum, so the changes of other nodes are not recorded; see 'pvecm status'"
-                        : "pmxcfs is not running; start it with 'systemctl start pve-cluster'");
-    }
-
     Outcome make(Mutation mutation) throws IOException {
+        try {
+            return pmxcfs.lengthy(() -> makeNow(mutation));
+        } catch (PmxcfsCalls.NoAnswerException hung) {
+            return Outcome.refused(Refusal.TIMED_OUT);
+        }
+    }
+
+    private boolean isWritable() {
+        return pmxcfs.readState() == PmxcfsState.WRITABLE;
+    }
+
+    private Outcome makeNow(Mutation mutation) throws IOException {
         if (!isWritable()) { // what is written to the bare directory would be lost
             return Outcome.refused(Refusal.NO_QUORUM);
         }
@@ -101,7 +83,7 @@ final class MountedChanges {
 
     private Path file(Location at) {
         String path = tree.get().pathOf(at);
-        return mountPoint.resolve(Names.toText(path == null ? at.path() : path));
+        return pmxcfs.mountPoint().resolve(Names.toText(path == null ? at.path() : path));
     }
 
     private static int write(Path file, Mutation.Write write) throws IOException {

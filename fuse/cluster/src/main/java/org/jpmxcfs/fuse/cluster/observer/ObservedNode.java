@@ -24,10 +24,12 @@ import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.data.PlannedStop;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
@@ -73,6 +75,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     private final DataDirectory data;
     private final Path database;
     private final Materializer materializer;
+    private final PmxcfsCalls pmxcfs;
     private final MountedChanges mounted;
     private final LogCopier logCopier;
     private final RequestUsers requests;
@@ -95,8 +98,8 @@ public final class ObservedNode implements Ordering, Sequencer {
     private record Lag(String file, long version) {}
 
     /**
-     * Observes nothing before {@link #begin}. The data directory is this node's own; database,
-     * mount point and reports are those of pmxcfs.
+     * Observes nothing before {@link #begin}. The data directory is this node's own; database and
+     * reports are those of pmxcfs.
      */
     public ObservedNode(
             String nodeName,
@@ -104,17 +107,9 @@ public final class ObservedNode implements Ordering, Sequencer {
             ChronicleJournal journal,
             Materializer materializer,
             Path database,
-            Path mountPoint,
+            PmxcfsCalls pmxcfs,
             ReportStore reports) {
-        this(
-                nodeName,
-                data,
-                journal,
-                materializer,
-                database,
-                mountPoint,
-                reports,
-                System::nanoTime);
+        this(nodeName, data, journal, materializer, database, pmxcfs, reports, System::nanoTime);
     }
 
     /** The same with another clock for the intervals between its looks at the mount. */
@@ -124,7 +119,7 @@ public final class ObservedNode implements Ordering, Sequencer {
             ChronicleJournal journal,
             Materializer materializer,
             Path database,
-            Path mountPoint,
+            PmxcfsCalls pmxcfs,
             ReportStore reports,
             LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
@@ -134,22 +129,23 @@ public final class ObservedNode implements Ordering, Sequencer {
         this.data = data;
         this.database = database;
         this.materializer = materializer;
-        this.mounted = new MountedChanges(mountPoint, materializer::tree);
-        this.comparison = new ProgressCheck(mountPoint, materializer::tree);
-        PeerLog log = new PeerLog(mountPoint);
+        this.pmxcfs = pmxcfs;
+        this.mounted = new MountedChanges(pmxcfs, materializer::tree);
+        this.comparison = new ProgressCheck(pmxcfs, materializer::tree);
+        PeerLog log = new PeerLog(pmxcfs);
         this.requests =
                 new RequestUsers(
                         RequestUsers.ACCESS_LOG,
                         Names.ofText(nodeName),
                         materializer::tree,
-                        new PeerMembers(mountPoint)::read,
+                        new PeerMembers(pmxcfs)::read,
                         InstantSource.system(),
                         this::name);
         this.reports = reports;
         ClaimLedger ledger = new ClaimLedger(nodeName, materializer, System::nanoTime);
         this.nodes = ledger.nodes();
         this.exchange = new AuthorExchange(ledger, this::name);
-        this.authors = new ChangeAuthors(mountPoint, materializer::tree, nodes, log, requests);
+        this.authors = new ChangeAuthors(pmxcfs, materializer::tree, nodes, log, requests);
         this.observed =
                 new ObservedTree(
                         database,
@@ -215,6 +211,7 @@ public final class ObservedNode implements Ordering, Sequencer {
         follow();
         if (nanoClock.getAsLong() - lookedNanos >= LOOK_NANOS) {
             lookedNanos = nanoClock.getAsLong();
+            pmxcfs.state(); // for a status that is asked while pmxcfs is slow
             authors.writers().followMount();
             checkProgress();
         }
@@ -250,8 +247,8 @@ public final class ObservedNode implements Ordering, Sequencer {
         if (logClient == null) {
             logClient = StatusClient.forLog(ReportStore.OfPmxcfs.SERVICE);
         }
-        try (StatusClient.Connection pmxcfs = logClient.connect()) {
-            return pmxcfs.dumpLog();
+        try (StatusClient.Connection connection = pmxcfs.connect(logClient)) {
+            return connection.dumpLog();
         }
     }
 
@@ -261,9 +258,9 @@ public final class ObservedNode implements Ordering, Sequencer {
 
     /** Logs a line through pmxcfs, so that all nodes get it. It is recorded like any other. */
     public void sendToPmxcfs(Mutation.LogMessage line) throws IOException {
-        try (StatusClient.Connection pmxcfs =
-                new StatusClient(ReportStore.OfPmxcfs.SERVICE).connect()) {
-            pmxcfs.log(line);
+        try (StatusClient.Connection connection =
+                pmxcfs.connect(new StatusClient(ReportStore.OfPmxcfs.SERVICE))) {
+            connection.log(line);
         } catch (IOException e) {
             throw new RefusedException(
                     "pmxcfs has not confirmed the line: " + FailureText.of(e),
@@ -359,12 +356,13 @@ public final class ObservedNode implements Ordering, Sequencer {
 
     @Override
     public boolean isQuorate() {
-        return mounted.isWritable();
+        return pmxcfs.state() == PmxcfsState.WRITABLE;
     }
 
     @Override
     public Optional<String> trouble() {
-        return mounted.trouble()
+        return pmxcfs.state()
+                .trouble()
                 .or(() -> Optional.of(task.trouble()).filter(reason -> !reason.isEmpty()))
                 .or(this::lagText);
     }
@@ -385,6 +383,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     /** Syslog stops before this does, and is to have the users of the last changes, too. */
     @Override
     public void prepareStop() {
+        pmxcfs.prepareStop();
         exchange.awaitSettled();
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.ClusterLog;
@@ -36,32 +37,45 @@ final class PeerLog {
     /** It writes no character of ASCII in the second form. */
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\"|u(?!00[0-7])([0-9a-f]{4}))");
 
+    private final PmxcfsCalls pmxcfs;
     private final Path file;
     private final Set<LogLine> known = new LinkedHashSet<>(); // the oldest first
     private long readNanos = System.nanoTime();
     private byte[] content = {}; // of the file, when it was last read
     private List<LogLine> shown = List.of(); // its lines
 
-    PeerLog(Path mountPoint) {
-        file = mountPoint.resolve(".clusterlog");
+    PeerLog(PmxcfsCalls pmxcfs) {
+        this.pmxcfs = pmxcfs;
+        file = pmxcfs.mountPoint().resolve(".clusterlog");
     }
 
     /** The lines that were logged up to a time of {@link System#nanoTime}, the newest first. */
     synchronized List<LogLine> asOf(long nanos) {
         if (readNanos - nanos <= 0) {
-            read();
+            refresh();
         }
         List<LogLine> lines = new ArrayList<>(known);
         Collections.reverse(lines);
         return lines;
     }
 
+    /** Adds the newest lines to those that {@link #asOf} knows. */
+    void refresh() {
+        try {
+            read();
+        } catch (PmxcfsCalls.NoAnswerException hung) {
+            // The last changes before a hang must be recorded, even without their users.
+        }
+    }
+
     /** The lines that the mount shows now, the oldest first; none while pmxcfs is not running. */
-    synchronized List<LogLine> read() {
+    synchronized List<LogLine> read() throws PmxcfsCalls.NoAnswerException {
         readNanos = System.nanoTime();
         byte[] now;
         try {
-            now = Files.readAllBytes(file);
+            now = pmxcfs.brief(() -> Files.readAllBytes(file));
+        } catch (PmxcfsCalls.NoAnswerException hung) {
+            throw hung; // its lines are unknown, and not gone
         } catch (IOException notRunning) {
             return List.of();
         }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.status.MemberList.Member;
 
 /** The members with an address in pmxcfs's {@code .members}, a computed file as its log is. */
@@ -14,17 +15,19 @@ final class PeerMembers {
             Pattern.compile(
                     "\"([^\"]+)\": \\{ \"id\": ([0-9]{1,9}), \"online\": ([01]), \"ip\": \"([^\"]+)\"");
 
+    private final PmxcfsCalls pmxcfs;
     private final Path file;
     private volatile List<Member> last = List.of();
 
-    PeerMembers(Path mountPoint) {
-        file = mountPoint.resolve(".members");
+    PeerMembers(PmxcfsCalls pmxcfs) {
+        this.pmxcfs = pmxcfs;
+        file = pmxcfs.mountPoint().resolve(".members");
     }
 
-    /** The present members; while pmxcfs is not running, those of the last call. */
+    /** The present members; while pmxcfs does not answer, those of the last call. */
     List<Member> read() {
         try {
-            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            String text = pmxcfs.brief(() -> Files.readString(file, StandardCharsets.ISO_8859_1));
             last =
                     LINE.matcher(text)
                             .results()

@@ -19,6 +19,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorReport;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 
@@ -40,6 +41,7 @@ final class ProgressCheck {
 
     private static final Pattern START = Pattern.compile("\"starttime\": ([0-9]{1,12})");
 
+    private final PmxcfsCalls pmxcfs;
     private final Path mountPoint;
     private final Supplier<Tree> tree;
     private String counters = ""; // at the last look
@@ -50,8 +52,9 @@ final class ProgressCheck {
 
     private record Stamp(long size, long seconds) {}
 
-    ProgressCheck(Path mountPoint, Supplier<Tree> tree) {
-        this.mountPoint = mountPoint;
+    ProgressCheck(PmxcfsCalls pmxcfs, Supplier<Tree> tree) {
+        this.pmxcfs = pmxcfs;
+        this.mountPoint = pmxcfs.mountPoint();
         this.tree = tree;
     }
 
@@ -95,7 +98,8 @@ final class ProgressCheck {
     }
 
     private String readVersions() throws IOException {
-        return Files.readString(mountPoint.resolve(".version"), StandardCharsets.ISO_8859_1);
+        Path file = mountPoint.resolve(".version");
+        return pmxcfs.brief(() -> Files.readString(file, StandardCharsets.ISO_8859_1));
     }
 
     /** Separates those of the files from those of status values, which are not in the tree. */
@@ -110,7 +114,7 @@ final class ProgressCheck {
     }
 
     private Optional<String> compare() throws IOException {
-        Map<String, Stamp> mounted = mounted();
+        Map<String, Stamp> mounted = pmxcfs.lengthy(this::mounted);
         Map<String, Stamp> recorded = new HashMap<>();
         Tree now = tree.get();
         for (Attributes file : now.entries()) {

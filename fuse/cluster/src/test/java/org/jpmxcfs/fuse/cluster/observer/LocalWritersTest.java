@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,8 @@ class LocalWritersTest {
     private static final Author ANNA = new Author(0, 1000, 11, "vim");
     private static final Author BERT = new Author(0, 1001, 12, "nano");
 
-    private final LocalWriters writers = new LocalWriters(Path.of("/nowhere"), () -> null);
+    private final LocalWriters writers =
+            new LocalWriters(new PmxcfsCalls(Path.of("/nowhere")), () -> null);
 
     /** Of a change that appears from now on, and has not waited long however slow the test is. */
     private static Arrival fromNowOn() {

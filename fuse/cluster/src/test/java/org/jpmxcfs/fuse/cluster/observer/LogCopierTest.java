@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cluster.observer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -8,13 +9,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
 import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.materializer.views.ClusterLog;
@@ -30,12 +34,15 @@ class LogCopierTest {
     private final List<String> recorded = new ArrayList<>();
     private final ClusterLog stored = new ClusterLog();
     private boolean hasIpc = true;
+    private boolean isIpcHung;
     private int dumpCount;
     private long nanos;
+    private PmxcfsCalls pmxcfs;
     private LogCopier copier;
 
     @BeforeEach
     void copySixtyLines() throws IOException {
+        pmxcfs = new PmxcfsCalls(mount);
         startObserver();
         logAndCopy(60);
     }
@@ -44,7 +51,7 @@ class LogCopierTest {
         LogRecorder recorder =
                 new LogRecorder(new DataDirectory(mount), stored, line -> true, this::append);
         UnsharedLines unshared = new UnsharedLines("node1", ClusterLog::new, line -> fail());
-        copier = new LogCopier(new PeerLog(mount), this::dumpAll, recorder, unshared, () -> nanos);
+        copier = new LogCopier(new PeerLog(pmxcfs), this::dumpAll, recorder, unshared, () -> nanos);
     }
 
     private boolean append(long seconds, LogMessage line) {
@@ -55,6 +62,19 @@ class LogCopierTest {
     private byte[] dumpAll() throws IOException {
         if (!hasIpc) {
             throw new IOException("no connection");
+        }
+        if (isIpcHung) {
+            Semaphore answer = new Semaphore(0);
+            try {
+                new PmxcfsCalls(mount, Duration.ZERO)
+                        .brief(
+                                () -> {
+                                    answer.acquireUninterruptibly();
+                                    return "late";
+                                });
+            } finally {
+                answer.release();
+            }
         }
         dumpCount++;
         return dump(ring.size());
@@ -203,6 +223,18 @@ class LogCopierTest {
 
         assertEquals(63, recorded.size());
         assertEquals(1, dumpCount);
+    }
+
+    @Test
+    void aBurstBeforeAHangOfPmxcfsIsReadAfterIt() throws IOException {
+        isIpcHung = true;
+        assertThrows(PmxcfsCalls.NoAnswerException.class, () -> logAndCopy(200));
+
+        isIpcHung = false;
+        copier.copy();
+
+        assertEquals(260, recorded.size());
+        assertEquals(List.of("line 60", "line 61"), recorded.subList(59, 61));
     }
 
     @Test

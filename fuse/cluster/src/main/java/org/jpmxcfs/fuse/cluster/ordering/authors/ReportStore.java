@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.fuse.audit.AuditTrail;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.qb.StatusClient;
@@ -70,7 +71,12 @@ public interface ReportStore {
         /** The name of pmxcfs's IPC service. */
         public static final String SERVICE = "pve2";
 
+        private final PmxcfsCalls pmxcfs;
         private StatusClient client; // null until it is needed: a single node loads no library
+
+        public OfPmxcfs(PmxcfsCalls pmxcfs) {
+            this.pmxcfs = pmxcfs;
+        }
 
         @Override
         public Map<String, byte[]> read(String key, Collection<String> nodes) throws IOException {
@@ -125,7 +131,7 @@ public interface ReportStore {
             if (client == null) {
                 client = new StatusClient(SERVICE);
             }
-            return client.connect();
+            return pmxcfs.connect(client);
         }
     }
 }
