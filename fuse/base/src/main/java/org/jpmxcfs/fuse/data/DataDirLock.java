@@ -277,15 +277,18 @@ public final class DataDirLock implements AutoCloseable {
         return note.stream()
                 .skip(1)
                 .map(Path::of)
-                .filter(at -> isServed(at, note.get(0)) || DaemonSockets.hasDaemon(at))
+                .filter(at -> isServed(at, note.get(0), data) || DaemonSockets.hasDaemon(at))
                 .filter(at -> !isTakenByPmxcfs(data)) // the note is from before the way back
                 .findFirst();
     }
 
     // The mount is asked only if the process is gone: a daemon that is stuck would not answer.
-    private static boolean isServed(Path mountPoint, String pid) {
+    // Beside an observer it is never asked, since pmxcfs may be stuck.
+    private static boolean isServed(Path mountPoint, String pid, DataDirectory data) {
         return MountPoints.isMounted(mountPoint)
-                && (Files.exists(Path.of("/proc", pid, "exe")) || !MountPoints.isDead(mountPoint));
+                && (Files.exists(Path.of("/proc", pid, "exe"))
+                        || Files.exists(data.observerMark())
+                        || !MountPoints.isDead(mountPoint));
     }
 
     /**

@@ -3,6 +3,9 @@ package org.jpmxcfs.fuse.machine;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -84,6 +87,13 @@ public final class DaemonSockets {
     /** Whether a daemon of any version runs for this mount point, and this user may ask it. */
     public static boolean hasDaemon(Path mountPoint) {
         return isServed(of(mountPoint)) || isServed(ofOlderDaemon(mountPoint));
+    }
+
+    /** Why no connection can be made: this user may not use the socket, or no daemon does. */
+    public static IOException absenceAt(Path socket) {
+        return Files.exists(socket) && !Files.isWritable(socket)
+                ? new AccessDeniedException(socket.toString())
+                : new NoSuchFileException(socket.toString());
     }
 
     /** Whether a process listens at a socket, whether or not it answers. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The state of a node at one moment. Unknown values are null or empty: the status may come from a
@@ -243,6 +244,17 @@ public record NodeStatus(
      */
     public Optional<String> whyNotRecording() {
         return order.mode() == OrderStatus.Mode.LOCAL ? Optional.empty() : fault();
+    }
+
+    /**
+     * Why the mount beside an observer cannot even be read; empty if it can, and on other nodes.
+     */
+    public Optional<String> whyPmxcfsIsUnusable() {
+        return Stream.of(PmxcfsState.values())
+                .filter(state -> !state.isReadable())
+                .flatMap(state -> state.trouble().stream())
+                .filter(text -> text.equals(trouble))
+                .findFirst();
     }
 
     private Optional<String> fault() {

@@ -139,9 +139,7 @@ final class OlderDaemon {
                     ? Optional.of(Arrays.copyOfRange(reply, 1, reply.length))
                     : Optional.empty();
         } catch (SocketException unreachable) {
-            throw Files.exists(socket) && !Files.isWritable(socket)
-                    ? new AccessDeniedException(socket.toString())
-                    : new NoSuchFileException(socket.toString());
+            throw DaemonSockets.absenceAt(socket);
         }
     }
 }

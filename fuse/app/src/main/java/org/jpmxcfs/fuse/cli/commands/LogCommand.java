@@ -43,6 +43,7 @@ import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Names;
@@ -324,10 +325,16 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         }
     }
 
-    /** Lets the daemon store the newest lines. Returns why it cannot. */
-    private static Optional<String> catchUp(DataDirectory data) {
+    /**
+     * Lets the daemon store the newest lines, and warns if it lacks some. Returns why it cannot.
+     */
+    private Optional<String> catchUp(DataDirectory data) {
         try {
-            LiveMount.flush(data);
+            LiveMount.flush(data)
+                    .filter(LiveMount::isObserved)
+                    .flatMap(observer -> observer.status().whyNotRecording())
+                    .map(RecordingCheck::warningFor)
+                    .ifPresent(this::note);
             return Optional.empty();
         } catch (UserException reason) {
             return Optional.of(reason.getMessage());

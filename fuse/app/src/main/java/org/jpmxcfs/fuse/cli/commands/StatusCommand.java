@@ -82,6 +82,9 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
             if (!json.isWanted()) {
                 out.flush();
                 mounts.dead().forEach(point -> note(LiveMount.deadMountAdvice(point)));
+                mounts.live().stream()
+                        .filter(LiveMount::isObserved)
+                        .forEach(mount -> mount.status().whyNotRecording().ifPresent(this::note));
             }
         } else {
             show(mountPoint.find().status(), json.isWanted(), out);
@@ -152,11 +155,20 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
             return new Row(
                     mount.point().toString(),
                     status.daemon().node(),
-                    status.isPast()
-                            ? "past, read-only"
-                            : status.quorate() ? mount.activity() : "no quorum",
+                    stateOf(mount),
                     status.daemon().processId(),
                     status.daemon().dataDir());
+        }
+
+        private static String stateOf(LiveMount mount) {
+            NodeStatus status = mount.status();
+            if (status.isPast()) {
+                return "past, read-only";
+            }
+            if (mount.isObserved() && status.whyNotRecording().isPresent()) {
+                return "not recording";
+            }
+            return status.quorate() ? mount.activity() : "no quorum";
         }
     }
 }

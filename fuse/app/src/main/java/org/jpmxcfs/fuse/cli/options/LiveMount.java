@@ -35,6 +35,7 @@ import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
@@ -200,9 +201,18 @@ public record LiveMount(Path point, NodeStatus status) {
                 || (isSystemObserved() && !ServiceUnit.isInPlaceOfPmxcfs());
     }
 
+    /**
+     * Whether pmxcfs runs on a machine that has an observer. The mount, which may hang, is not
+     * asked.
+     */
+    private static boolean isObservedPmxcfsRunning() {
+        return isSystemObserved() && DataDirLock.isTakenByPmxcfs(DataDirectory.OF_SYSTEM);
+    }
+
     /** What to do where no observer answers. Mounting jpmxcfs would take the place of pmxcfs. */
     public static String observerAdvice() {
-        return Files.exists(NodeConfig.Mount.POINT_OF_SYSTEM.resolve(".version"))
+        return isObservedPmxcfsRunning()
+                        || Files.exists(NodeConfig.Mount.POINT_OF_SYSTEM.resolve(".version"))
                 ? observerStart()
                 : "pmxcfs and its observer are not running; start them with %s and %s"
                         .formatted(
@@ -313,6 +323,12 @@ public record LiveMount(Path point, NodeStatus status) {
         if (answered.isPresent() && !answered.get().daemon().hasMount()) {
             return answered.get();
         }
+        if (point.equals(NodeConfig.Mount.POINT_OF_SYSTEM)
+                && answered.isEmpty()
+                && !DaemonSockets.hasDaemon(point)
+                && isObservedPmxcfsRunning()) {
+            throw DaemonSockets.absenceAt(DaemonSockets.of(point)); // pmxcfs has no status
+        }
         try {
             return statusByFile(point); // it proves that the mount is there, and answers
         } catch (NoSuchFileException notMounted) {
@@ -354,6 +370,9 @@ public record LiveMount(Path point, NodeStatus status) {
         boolean isObserver =
                 point.equals(NodeConfig.Mount.POINT_OF_SYSTEM)
                         && DataDirLock.isTakenByPmxcfs(DataDirectory.OF_SYSTEM);
+        if (isObserver && !DaemonSockets.hasDaemon(point)) {
+            return new UserException(point + ": " + PmxcfsState.HUNG.trouble().orElseThrow(), late);
+        }
         String daemon = point + (isObserver ? ": the observer " : ": its daemon ");
         if (late instanceof DaemonWait.SlowException
                 || late instanceof DaemonWait.BlockedException) {
@@ -451,8 +470,15 @@ public record LiveMount(Path point, NodeStatus status) {
         return Health.activity(isObserved());
     }
 
-    /** The files of the tree; a witness or standby has none, only a bare directory. */
+    /**
+     * The files of the tree. A witness or standby has none, only a bare directory, and beside an
+     * observer they need pmxcfs.
+     */
     public SharedFiles files() throws UserException {
+        Optional<String> unusable = status.whyPmxcfsIsUnusable();
+        if (unusable.isPresent() && HostedRun.current().isEmpty()) {
+            throw new UserException(point + ": " + unusable.get());
+        }
         if (!isObserved() && !MountPoints.isMounted(point) && isWithoutMount()) {
             throw new UserException(
                     "this member of the cluster has no mount: run the command on a node that has one");
@@ -525,15 +551,19 @@ public record LiveMount(Path point, NodeStatus status) {
     /**
      * Makes the daemon that uses a data directory write its newest changes to the database. A
      * daemon that stops leaves nothing unwritten, so without one there is nothing to do.
+     *
+     * @return the daemon's mount; empty without one
      */
-    public static void flush(DataDirectory data) throws UserException {
+    public static Optional<LiveMount> flush(DataDirectory data) throws UserException {
         Optional<Path> point = DataDirLock.mountPoint(data);
         if (point.isEmpty()) {
-            return;
+            return Optional.empty();
         }
         LiveMount mount = at(point.get());
-        if (mount.data().equals(data)) {
-            mount.ask(new Request.Flush());
+        if (!mount.data().equals(data)) {
+            return Optional.empty();
         }
+        mount.ask(new Request.Flush());
+        return Optional.of(mount);
     }
 }

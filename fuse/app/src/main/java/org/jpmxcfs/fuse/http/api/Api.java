@@ -139,6 +139,10 @@ public final class Api implements Pages, AutoCloseable {
         if (request.caller().isReadOnly()) {
             throw Problem.of(403, "a read-only token changes nothing");
         }
+        Optional<String> unusable = context.status().whyPmxcfsIsUnusable();
+        if (unusable.isPresent()) {
+            throw Problem.of(503, unusable.get()); // also for a preview, which may run pvesh
+        }
         return changing.get(path).answer(request);
     }
 
