@@ -269,8 +269,10 @@ public record NodeStatus(
      */
     public List<String> troubles() {
         List<String> troubles = new ArrayList<>();
-        // With quorum, it is an observer that records nothing while pmxcfs serves.
-        String before = Boolean.FALSE.equals(quorate) ? "changes are refused: " : "";
+        // An observer refuses nothing, and its reason says what is not recorded.
+        boolean isRefusing =
+                Boolean.FALSE.equals(quorate) && order.mode() != OrderStatus.Mode.OBSERVER;
+        String before = isRefusing ? "changes are refused: " : "";
         fault().ifPresent(reason -> troubles.add(before + reason));
         // The reason for refused changes may quote the journal's error.
         if (journal != null

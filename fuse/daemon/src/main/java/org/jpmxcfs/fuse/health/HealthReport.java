@@ -126,7 +126,8 @@ public final class HealthReport {
         if (status.tree() != null && status.tree().hasUnknownChecksum()) {
             addUnknownChecksum(status.order());
         }
-        if (status.order().authors() != null) {
+        // A node without quorum gets no reports, so it cannot tell who sends them.
+        if (status.order().authors() != null && !Boolean.FALSE.equals(status.quorate())) {
             addAuthors(status.order().authors());
         }
         List<OrderStatus.Member> members = status.order().members();

@@ -35,6 +35,16 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldSayOnlyWhyAnObserverWithoutQuorumDoesNotRecord() throws Exception {
+        add(
+                "{'mode':'observer','quorate':false,'trouble':'pmxcfs has no quorum',"
+                        + "'authors':{'trouble':'','nodes':[{'node':'a','state':'none'}]}}");
+
+        assertEquals(
+                List.of(new Finding(Level.CRITICAL, "pmxcfs has no quorum")), report.findings());
+    }
+
+    @Test
     void shouldNameAFailureOfTheJournalOnce() throws Exception {
         add("{'quorate':false,'trouble':'it failed: EIO','journal':{'lastError':'EIO'}}");
 
