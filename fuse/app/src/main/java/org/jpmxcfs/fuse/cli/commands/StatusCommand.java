@@ -165,10 +165,11 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
             if (status.isPast()) {
                 return "past, read-only";
             }
-            if (mount.isObserved() && status.whyNotRecording().isPresent()) {
-                return "not recording";
+            if (!status.quorate() && status.whyPmxcfsIsUnusable().isEmpty()) {
+                return "no quorum";
             }
-            return status.quorate() ? mount.activity() : "no quorum";
+            boolean isPaused = mount.isObserved() && status.whyNotRecording().isPresent();
+            return isPaused ? "not recording" : mount.activity();
         }
     }
 }
