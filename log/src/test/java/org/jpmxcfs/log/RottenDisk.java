@@ -38,9 +38,9 @@ public final class RottenDisk implements AutoCloseable {
         byte[] block = new byte[BLOCK_BYTES];
         new Random(1).nextBytes(block);
         Files.write(disk.rotten(), block);
-        assertEquals(0, disk.run("umount disk"));
+        // An unmount would write nothing while another mount namespace has a copy of the mount.
+        assertEquals(0, disk.run("xfs_io -c fsync -c 'fadvise -d 0 4k' disk/rotten"));
         disk.flipBitOf(block);
-        assertEquals(0, disk.run(MOUNT));
         assertThrows(IOException.class, () -> Files.readAllBytes(disk.rotten()));
         return disk;
     }
