@@ -44,6 +44,8 @@ public final class ObservedMachine implements AutoCloseable {
                 hostname node1
                 ip link set lo up
                 ip addr add 10.77.0.1/32 dev lo
+                # Where no daemon of this machine runs, a command would use the mount of another test.
+                findmnt -ln -o TARGET -t fuse,fuse.jpmxcfs | xargs -r -d '\\n' umount -c --lazy 2>/dev/null || true
                 mount --bind "$0/etc" /etc/corosync
                 mount --bind "$0/hosts" /etc/hosts
                 mount --bind "$0/lib" /var/lib
