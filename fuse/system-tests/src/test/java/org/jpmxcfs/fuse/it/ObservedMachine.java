@@ -141,10 +141,28 @@ public final class ObservedMachine implements AutoCloseable {
         return observer;
     }
 
-    /** Stops an observer, and compares its database with that of pmxcfs. */
-    void assertSameRowsAfterStopping(Process observer) throws Exception {
+    /** Waits until the observer has all commits. It holds each back while it awaits the author. */
+    void awaitRecorded() throws IOException {
+        long version;
+        try (DatabaseReader theirs = DatabaseReader.openEdited(copyOfDatabase())) {
+            version = theirs.loadEdited(new ArrayList<>()).version();
+        }
+        Until.holds("version " + version + " is recorded", () -> recordedVersion() == version);
+    }
+
+    private long recordedVersion() throws IOException {
+        return JSON.readTree(jpmxcfs("status", "/etc/pve", "--json")).at("/tree/version").asLong();
+    }
+
+    private Path copyOfDatabase() throws IOException {
         Path live = root.resolve("live.db");
         LiveDatabase.copy(root.resolve("lib/pve-cluster/config.db"), live);
+        return live;
+    }
+
+    /** Stops an observer, and compares its database with that of pmxcfs. */
+    void assertSameRowsAfterStopping(Process observer) throws Exception {
+        Path live = copyOfDatabase();
         observer.destroy();
         assertEquals(0, observer.waitFor());
         try (DatabaseReader theirs = DatabaseReader.openEdited(live);

@@ -43,6 +43,7 @@ class RecordedObserverIT {
         for (String step : List.of("1-create", "2-edit", "3-append", "4-move", "5-delete")) {
             replay(step);
         }
+        machine.awaitRecorded();
 
         // then
         List<JsonNode> guest = machine.history("100");
@@ -66,6 +67,7 @@ class RecordedObserverIT {
         // given
         Process first = machine.observe();
         replay("1-create");
+        machine.awaitRecorded();
         assertEquals(List.of("create"), kinds(machine.history("100")));
         machine.assertSameRowsAfterStopping(first);
 
@@ -74,6 +76,7 @@ class RecordedObserverIT {
         Process second = machine.observe();
         replay("3-append");
         replay("4-move");
+        machine.awaitRecorded();
 
         // then
         assertEquals(List.of("create", "takeover", "rename"), kinds(machine.history("100")));
@@ -85,6 +88,7 @@ class RecordedObserverIT {
         // given
         Process observer = machine.observe("--web=127.0.0.1:5411", "--metrics=127.0.0.1:5412");
         replay("1-create");
+        machine.awaitRecorded();
         String change = machine.history("100").get(0).path("index").asText();
 
         // when
@@ -130,6 +134,7 @@ class RecordedObserverIT {
 
         // then
         Until.holds("healthy", () -> machine.tryJpmxcfs("health").status() == 0);
+        machine.awaitRecorded();
         assertEquals(List.of("create", "write"), kinds(machine.history("100")));
         machine.assertSameRowsAfterStopping(observer);
     }
@@ -139,6 +144,7 @@ class RecordedObserverIT {
         // given
         Process first = machine.observe();
         replay("1-create");
+        machine.awaitRecorded();
         assertEquals(List.of("create"), kinds(machine.history("100")));
         hangMount();
         Until.holds("named", () -> machine.tryJpmxcfs("health").out().contains(HUNG));
