@@ -203,7 +203,7 @@ class NodeSwitchIT {
         }
         system.sh("touch /run/jpmxcfs/handover"); // left by a switch that was killed
         String plan = system.sh("jpmxcfs service install --dry-run");
-        assertTrue(plan.startsWith("planned steps (no daemon is replaced)"), plan);
+        assertTrue(plan.startsWith("planned steps (pmxcfs is neither started nor stopped)"), plan);
         system.sh("rm /run/jpmxcfs/handover && jpmxcfs node separate --yes");
     }
 

@@ -13,6 +13,8 @@ import org.jpmxcfs.fuse.cli.options.PlanOptions;
 import org.jpmxcfs.fuse.cli.options.RootOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.machine.systemd.Installation;
+import org.jpmxcfs.fuse.machine.systemd.RunningProgram;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import picocli.CommandLine.Command;
@@ -38,6 +40,8 @@ public final class ServiceCommand extends CommandGroup {
                         + " check it. If the check fails, pmxcfs is started again. An observer's"
                         + " options and history carry over. If pmxcfs does not run, nothing is"
                         + " started.",
+                "If the service runs from another installation, such as a tarball before the"
+                        + " package, it is restarted with this one; /etc/pve stays mounted.",
                 "After an interruption, run it again."
             },
             footer = {
@@ -144,13 +148,15 @@ public final class ServiceCommand extends CommandGroup {
     @Command(
             name = "status",
             description = {
-                "Show whether the service is installed and runs; exit status 0 if it runs, else 1.",
+                "Show whether the service is installed and runs, and its program and version; exit"
+                        + " status 0 if it runs, else 1.",
                 "'jpmxcfs status' shows how the daemon is doing."
             },
             footer = "  jpmxcfs service status")
     int status(@Mixin RootOption system, @Mixin JsonOption json) throws IOException {
         Systemctl systemctl = new Systemctl(system.path());
-        Optional<Path> unit = new ServiceUnit(system.path(), ServiceUnit.NAME).file();
+        ServiceUnit service = new ServiceUnit(system.path(), ServiceUnit.NAME);
+        Optional<Path> unit = service.file();
         ObjectNode status =
                 Facts.object().put("unit", unit.map(Path::toString).orElse("not installed"));
         if (unit.isPresent()) {
@@ -162,7 +168,22 @@ public final class ServiceCommand extends CommandGroup {
                 systemctl.isRunning()
                         ? systemctl.run("is-active", ServiceUnit.NAME).text()
                         : "unknown: systemd is not running";
-        Facts.print(status.put("state", state), json.isWanted(), out());
+        status.put("state", state);
+        putPrograms(status, systemctl.programOf(ServiceUnit.NAME), service.started());
+        Facts.print(status, json.isWanted(), out());
         return state.equals("active") ? 0 : 1;
+    }
+
+    /** Adds what runs now, and what the next start will run if that differs. */
+    private static void putPrograms(
+            ObjectNode status, Optional<RunningProgram> running, Optional<Installation> next) {
+        if (running.isPresent()) {
+            status.put("program", running.get().installation().program().toString());
+            status.put("version", running.get().version());
+        }
+        if (next.isPresent() && running.filter(one -> one.isCurrentIn(next.get())).isEmpty()) {
+            status.put("nextProgram", next.get().program().toString());
+            next.get().release().ifPresent(release -> status.put("nextVersion", release.version()));
+        }
     }
 }

@@ -31,7 +31,8 @@ public record Diversion(Path root, String name) {
 
     /** Lets the name stand for {@code program}; the original keeps another one. */
     public void make(Path program) throws IOException {
-        if (exists() && isDiverted() && Files.readSymbolicLink(link()).equals(program)) {
+        if (exists() && isDiverted()) {
+            ServiceUnit.replaceLink(link(), program);
             return;
         }
         undo();

@@ -1,25 +1,23 @@
 package org.jpmxcfs.fuse.machine.systemd;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 
 /**
  * The unit file by which systemd knows the daemon. A package brings its own; a program that runs
- * from elsewhere gets one where administrators keep theirs.
+ * from elsewhere gets one where administrators keep theirs. A file that an administrator has edited
+ * is neither replaced nor deleted.
  */
 public final class ServiceUnit {
     public static final String NAME = "jpmxcfs.service";
@@ -37,30 +35,27 @@ public final class ServiceUnit {
     public static final List<String> HA = List.of("pve-ha-lrm.service", "pve-ha-crm.service");
 
     /** Property with the launcher's path, set by the launcher. */
-    private static final String LAUNCHER = "jpmxcfs.launcher";
+    static final String LAUNCHER = "jpmxcfs.launcher";
 
-    private static final String PROGRAM = "/usr/bin/jpmxcfs";
-    private static final Path PACKAGED_PROGRAM = Path.of("/usr/share/jpmxcfs");
-    private static final String GUARD_SCRIPT = "jpmxcfs-guard.sh"; // beside the launcher
     private static final String MODE = "rw-r--r--";
-    private static final List<String> PARTS =
-            List.of("jpmxcfs.jar", "build-id", "version", "lib", "native");
 
+    private final Path root;
     private final String name;
     private final String optionsVariable;
     private final Path written;
     private final Path packaged;
     private final Path defaults;
-    private final Path copy;
+    private final Installation copy;
 
     /** A unit of the system with this root directory. */
     public ServiceUnit(Path root, String name) {
+        this.root = root;
         this.name = name;
         optionsVariable = name.equals(NAME) ? "JPMXCFS_OPTIONS" : "JPMXCFS_OBSERVE_OPTIONS";
         written = root.resolve("etc/systemd/system").resolve(name);
         packaged = root.resolve("usr/lib/systemd/system").resolve(name);
         defaults = root.resolve("etc/default/jpmxcfs");
-        copy = root.resolve("usr/local/lib/jpmxcfs");
+        copy = Installation.copyIn(root);
     }
 
     /** Whether the system with this root directory has Proxmox's unit of pmxcfs. */
@@ -88,8 +83,14 @@ public final class ServiceUnit {
 
     /** Whether it starts with the system, or when Proxmox's units ask for pmxcfs. */
     public boolean isEnabled() {
-        return isLinked(written.resolveSibling(ALIAS))
-                || isLinked(written.resolveSibling("multi-user.target.wants").resolve(name));
+        return !links().isEmpty();
+    }
+
+    private List<Path> links() {
+        return Stream.of(ALIAS, "multi-user.target.wants/" + name)
+                .map(written::resolveSibling)
+                .filter(this::isLinked)
+                .toList();
     }
 
     private boolean isLinked(Path link) {
@@ -108,13 +109,68 @@ public final class ServiceUnit {
     }
 
     /** The file that {@link #write()} leaves for systemd. */
-    public Path target() throws UserException {
-        return isPackaged(launcher()) ? file().orElse(packaged) : written;
+    public Path target() throws IOException {
+        return isPackaged(launcher()) && !isEdited(written) ? packaged : written;
+    }
+
+    /** The running application as {@link #write()} installs it: the package, or the copy. */
+    public Installation own() throws UserException {
+        return isPackaged(launcher()) ? Installation.PACKAGE : copy;
     }
 
     /** The program that the unit starts after {@link #write()}. */
-    public Path program() throws UserException {
-        return isPackaged(launcher()) ? Path.of(PROGRAM) : copy.resolve("bin/jpmxcfs");
+    public Path program() throws IOException {
+        Optional<Path> edited = editedStart();
+        return edited.isPresent()
+                ? UnitText.read(edited.get()).program().orElseThrow()
+                : own().program();
+    }
+
+    /** Whether the unit starts the running application after {@link #write()}. */
+    public boolean startsOwn() throws IOException {
+        return new Installation(program()).isSame(own());
+    }
+
+    /** The administrator's unit or drop-in that names the program, if there is one. */
+    public Optional<Path> editedStart() throws IOException {
+        return lastWithProgram(
+                withDropIns(isEdited(written) ? Stream.of(written) : Stream.empty()));
+    }
+
+    /** What the unit starts as its files are now; empty if it is not installed. */
+    public Optional<Installation> started() throws IOException {
+        Optional<Path> start = lastWithProgram(withDropIns(file().stream()));
+        return start.isPresent()
+                ? UnitText.read(start.get()).program().map(Installation::new)
+                : Optional.empty();
+    }
+
+    private static Optional<Path> lastWithProgram(List<Path> files) throws IOException {
+        Optional<Path> last = Optional.empty();
+        for (Path file : files) {
+            if (UnitText.read(file).program().isPresent()) {
+                last = Optional.of(file);
+            }
+        }
+        return last;
+    }
+
+    /** In the order in which systemd reads them. */
+    private List<Path> withDropIns(Stream<Path> unit) throws IOException {
+        List<Path> files = new ArrayList<>(unit.toList());
+        Path directory = written.resolveSibling(name + ".d");
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> all = Files.list(directory)) {
+                all.filter(file -> file.toString().endsWith(".conf") && Files.exists(file))
+                        .sorted()
+                        .forEach(files::add);
+            }
+        }
+        return files;
+    }
+
+    private boolean isEdited(Path file) throws IOException {
+        return Files.exists(file) && UnitText.read(file).isEdited(copy);
     }
 
     /** Lets the unit start the running application. */
@@ -134,38 +190,86 @@ public final class ServiceUnit {
     }
 
     private boolean isPackaged(Path launcher) {
-        return launcher.startsWith(PACKAGED_PROGRAM) && Files.exists(packaged);
+        return Installation.ofLauncher(launcher).equals(Installation.PACKAGE)
+                && Files.exists(packaged);
     }
 
     /**
      * Ensures that a unit starts this application: the package's own, or one that starts a copy of
-     * it. Returns the program that the unit starts.
+     * it. The copy stays for a daemon that runs from it; see {@link #deleteUnusedCopy}.
      *
      * @param launcher the program that starts the application
      */
-    Path write(Path application, Path launcher) throws IOException {
+    void write(Path application, Path launcher) throws IOException {
         if (isPackaged(launcher)) {
-            return Path.of(PROGRAM);
+            if (!isEdited(written)) {
+                relink(packaged); // first, so that the alias never points to nothing
+            }
+            deleteUnedited();
+            return;
         }
-        Path program = copy(application, launcher);
-        if (name.equals(NAME)) {
-            replace(
-                    written.resolveSibling(GUARD),
-                    text(GUARD, program).getBytes(StandardCharsets.UTF_8));
+        copy.copyFrom(application, launcher);
+        for (Path file : writtenFiles()) {
+            if (!isEdited(file)) {
+                replace(file, UnitText.starting(copy, file.getFileName().toString()).bytes());
+            }
         }
-        replace(written, text(name, program).getBytes(StandardCharsets.UTF_8));
-        return program;
+        relink(written);
     }
 
-    /** Deletes the unit, and also the copy unless the other unit uses it. */
+    private List<Path> writtenFiles() {
+        return name.equals(NAME)
+                ? List.of(written.resolveSibling(GUARD), written)
+                : List.of(written);
+    }
+
+    /** 'systemctl enable' would keep the old links, and 'reenable' has a moment without any. */
+    private void relink(Path unit) throws IOException {
+        Path target = Path.of("/").resolve(root.relativize(unit));
+        for (Path link : links()) {
+            replaceLink(link, target);
+        }
+    }
+
+    /** Lets a link point to another file, in one step. */
+    static void replaceLink(Path link, Path target) throws IOException {
+        if (!Files.readSymbolicLink(link).equals(target)) {
+            Path fresh = link.resolveSibling(link.getFileName() + ".new");
+            Files.deleteIfExists(fresh);
+            DurableFiles.move(Files.createSymbolicLink(fresh, target), link);
+        }
+    }
+
+    private void deleteUnedited() throws IOException {
+        for (Path file : writtenFiles()) {
+            if (!isEdited(file)) {
+                DurableFiles.delete(file);
+            }
+        }
+    }
+
+    /** Deletes the unit, and also the copy unless another unit uses it. */
     public void delete() throws IOException {
-        if (name.equals(NAME)) {
-            Files.deleteIfExists(written.resolveSibling(GUARD));
+        deleteUnedited();
+        deleteUnusedCopy();
+    }
+
+    /** Whether the package is being installed in the place of a copy. */
+    public boolean replacesCopy() throws UserException {
+        return isPackaged(launcher()) && Files.exists(copy.directory());
+    }
+
+    /** Deletes the copy unless a unit names it. No daemon may run from it. */
+    public void deleteUnusedCopy() throws IOException {
+        for (String other : List.of(NAME, GUARD, OBSERVER)) {
+            ServiceUnit unit = new ServiceUnit(root, other);
+            for (Path file : unit.withDropIns(Stream.of(unit.written).filter(Files::exists))) {
+                if (UnitText.read(file).mentions(copy)) {
+                    return;
+                }
+            }
         }
-        Files.deleteIfExists(written);
-        if (Files.notExists(written.resolveSibling(name.equals(NAME) ? OBSERVER : NAME))) {
-            FileTree.delete(copy);
-        }
+        FileTree.delete(copy.directory());
     }
 
     public Path defaults() {
@@ -199,55 +303,6 @@ public final class ServiceUnit {
         SettingsFile settings = SettingsFile.read(defaults);
         settings.set(optionsVariable, options);
         replace(defaults, settings.toBytes());
-    }
-
-    /** The text of a unit that starts this program. */
-    static String text(String name, Path program) throws IOException {
-        Path guard = PACKAGED_PROGRAM.resolve("bin").resolve(GUARD_SCRIPT);
-        try (InputStream unit = ServiceUnit.class.getResourceAsStream(name)) {
-            String text = new String(unit.readAllBytes(), StandardCharsets.UTF_8);
-            return text.replace(guard.toString(), quoted(program.resolveSibling(GUARD_SCRIPT)))
-                    .replace("ExecStartPre=-+" + PROGRAM, "ExecStartPre=-+" + quoted(program))
-                    .replace("ExecStart=" + PROGRAM, "ExecStart=" + quoted(program));
-        }
-    }
-
-    // See systemd.service(5), "Command lines", and systemd.unit(5), "Specifiers".
-    private static String quoted(Path program) {
-        String path = program.toString().replace("%", "%%").replace("$", "$$");
-        return '"' + path.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-    }
-
-    /**
-     * Copies the application, and returns the launcher of the copy: later builds of the checkout
-     * must not change a running service.
-     */
-    private Path copy(Path application, Path launcher) throws IOException {
-        Path copied = copy.resolve("bin/jpmxcfs");
-        if (Files.exists(copied) && Files.isSameFile(application, copy)) {
-            return copied;
-        }
-        Path fresh = copy.resolveSibling("jpmxcfs.new");
-        FileTree.delete(fresh);
-        Files.createDirectories(fresh.resolve("bin"));
-        for (String part : PARTS) {
-            FileTree.copy(application.resolve(part), fresh.resolve(part));
-        }
-        Files.copy(launcher, fresh.resolve("bin/jpmxcfs"), StandardCopyOption.COPY_ATTRIBUTES);
-        try (DirectoryStream<Path> scripts =
-                Files.newDirectoryStream(launcher.getParent(), "jpmxcfs-*.{pl,sh}")) {
-            for (Path script : scripts) {
-                Files.copy(script, fresh.resolve("bin").resolve(script.getFileName()));
-            }
-        }
-        DurableFiles.syncAll(fresh);
-        if (Libc.exchange(fresh, copy)) {
-            FileTree.delete(fresh);
-        } else {
-            FileTree.delete(copy);
-            DurableFiles.move(fresh, copy);
-        }
-        return copied;
     }
 
     private static void replace(Path file, byte[] content) throws IOException {

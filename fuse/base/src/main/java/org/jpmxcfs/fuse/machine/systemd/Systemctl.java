@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.log.util.FailureText;
@@ -39,6 +40,14 @@ public record Systemctl(Path root) {
         } catch (IOException unknown) {
             return false;
         }
+    }
+
+    /**
+     * The program that a unit runs now; empty if it runs none, or its launcher is still at work.
+     */
+    public Optional<RunningProgram> programOf(String unit) throws IOException {
+        String pid = isRunning() ? run("show", "--property=MainPID", "--value", unit).text() : "";
+        return pid.matches("\\d+") ? RunningProgram.of(Long.parseLong(pid)) : Optional.empty();
     }
 
     /** Runs one command; it gets 120 s, a start as long as the units allow, and a stop an hour. */

@@ -12,13 +12,15 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceUnitTest {
     @TempDir private Path root;
 
     @Test
     void shouldStartTheProgramWhateverItsPlaceIsCalled() throws IOException {
-        String text = ServiceUnit.text(ServiceUnit.NAME, Path.of("/opt/100% \"mine\"/jpmxcfs"));
+        String text = textFor("/opt/100% \"mine\"/jpmxcfs");
 
         String start =
                 "ExecStart=\"/opt/100%% \\\"mine\\\"/jpmxcfs\" mount /etc/pve --foreground"
@@ -29,10 +31,13 @@ class ServiceUnitTest {
     /** Corosync does not start without the file that a start of the daemon writes. */
     @Test
     void shouldBringCorosyncUpBehindItself() throws IOException {
-        List<String> lines =
-                ServiceUnit.text(ServiceUnit.NAME, Path.of("/usr/bin/jpmxcfs")).lines().toList();
+        List<String> lines = textFor("/usr/bin/jpmxcfs").lines().toList();
 
         assertEquals(List.of("Wants", "Before"), settingsWith("corosync.service", lines));
+    }
+
+    private static String textFor(String program) throws IOException {
+        return UnitText.starting(new Installation(Path.of(program)), ServiceUnit.NAME).text();
     }
 
     private static List<String> settingsWith(String unit, List<String> lines) {
@@ -50,12 +55,13 @@ class ServiceUnitTest {
         assertEquals(Optional.empty(), unit.file());
 
         // when
-        Path program = unit.write(built, built.resolve("launcher"));
+        unit.write(built, built.resolve("launcher"));
         Files.writeString(built.resolve("jpmxcfs.jar"), "second");
 
         // then
         Path copy = root.resolve("usr/local/lib/jpmxcfs");
-        assertEquals(copy.resolve("bin/jpmxcfs"), program);
+        Path program = copy.resolve("bin/jpmxcfs");
+        assertEquals(program, unit.started().orElseThrow().program());
         assertEquals("first", Files.readString(copy.resolve("jpmxcfs.jar")));
         assertEquals("first", Files.readString(copy.resolve("version")));
         Path file = root.resolve("etc/systemd/system/jpmxcfs.service");
@@ -112,6 +118,76 @@ class ServiceUnitTest {
         assertEquals(Optional.of(packaged), unit.file());
         unit.delete();
         assertEquals(Optional.of(packaged), unit.file());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ServiceUnit.NAME, ServiceUnit.OBSERVER})
+    void shouldMoveItsLinksBetweenTheCopyAndThePackage(String name) throws IOException {
+        // given
+        ServiceUnit unit = installCopyBesidePackage(name);
+        Path wanted = root.resolve("etc/systemd/system/multi-user.target.wants").resolve(name);
+        Path alias = root.resolve("etc/systemd/system").resolve(ServiceUnit.ALIAS);
+        Path written = Path.of("/etc/systemd/system", name);
+        Files.createDirectories(wanted.getParent());
+        Files.createSymbolicLink(wanted, written);
+        Files.createSymbolicLink(alias, written.resolveSibling(ServiceUnit.NAME));
+
+        // when
+        writeAsPackage(unit);
+
+        // then
+        Path packaged = Path.of("/usr/lib/systemd/system", name);
+        assertEquals(Optional.of(Installation.PACKAGE), unit.started());
+        assertEquals(packaged, Files.readSymbolicLink(wanted));
+        assertEquals(name.equals(ServiceUnit.NAME), Files.readSymbolicLink(alias).equals(packaged));
+        assertTrue(Files.exists(root.resolve("usr/local/lib/jpmxcfs/jpmxcfs.jar")));
+        unit.deleteUnusedCopy();
+        assertTrue(Files.notExists(root.resolve("usr/local/lib/jpmxcfs")));
+
+        // and
+        installCopyBesidePackage(name);
+        assertEquals(Optional.of(Installation.copyIn(root)), unit.started());
+        assertEquals(written, Files.readSymbolicLink(wanted));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jpmxcfs.service", "jpmxcfs.service.d/override.conf"})
+    void shouldKeepAnEditedFileAndTheCopyThatItStarts(String name) throws IOException {
+        // given
+        ServiceUnit unit = installCopyBesidePackage(ServiceUnit.NAME);
+        Installation copy = Installation.copyIn(root);
+        Path file = root.resolve("etc/systemd/system").resolve(name);
+        String edited = "[Service]\nExecStart=\nExecStart=\"%s\" mount\n".formatted(copy.program());
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, edited);
+
+        // when
+        writeAsPackage(unit);
+        unit.deleteUnusedCopy();
+        assertTrue(Files.exists(copy.program()));
+        installCopyBesidePackage(ServiceUnit.NAME);
+        unit.delete();
+
+        // then
+        assertEquals(edited, Files.readString(file));
+        assertEquals(Optional.of(file), unit.editedStart());
+        assertEquals(Optional.of(copy), unit.started());
+        assertTrue(Files.exists(copy.program()));
+    }
+
+    private ServiceUnit installCopyBesidePackage(String name) throws IOException {
+        Path packaged = root.resolve("usr/lib/systemd/system").resolve(name);
+        Files.createDirectories(packaged.getParent());
+        Files.writeString(packaged, "[Service]\nExecStart=/usr/bin/jpmxcfs mount\n");
+        ServiceUnit unit = new ServiceUnit(root, name);
+        Path built = application("first");
+        unit.write(built, built.resolve("launcher"));
+        return unit;
+    }
+
+    private static void writeAsPackage(ServiceUnit unit) throws IOException {
+        Path share = Path.of("/usr/share/jpmxcfs");
+        unit.write(share, share.resolve("bin/jpmxcfs"));
     }
 
     private Path application(String jar) throws IOException {

@@ -16,8 +16,11 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
+import org.jpmxcfs.fuse.machine.systemd.Installation;
+import org.jpmxcfs.fuse.machine.systemd.RunningProgram;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
+import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.UserException;
 
@@ -147,7 +150,7 @@ public final class NodeSwitch implements AutoCloseable {
             plan.add(steps.divert());
         }
         if (!isHandover) {
-            return new SwitchPlan(Optional.empty(), plan, installed(server, options));
+            return withoutHandover(server, plan, options);
         }
         requireSystemData(options);
         MountState before = MountState.read();
@@ -163,6 +166,38 @@ public final class NodeSwitch implements AutoCloseable {
                                 PMXCFS, JPMXCFS, new HaPause(systemctl, before), plan, rollback)),
                 List.of(),
                 List.of("jpmxcfs serves /etc/pve; to go back: jpmxcfs service uninstall"));
+    }
+
+    /**
+     * Completes an installation where pmxcfs does not serve. A service that runs from another
+     * installation is restarted, unless that is a downgrade, which needs steps of its own.
+     */
+    private SwitchPlan withoutHandover(Server server, List<Step> plan, String options)
+            throws IOException {
+        Installation own = service.own();
+        Optional<RunningProgram> running = systemctl.programOf(ServiceUnit.NAME);
+        boolean runsOwn = running.filter(one -> one.installation().isSame(own)).isPresent();
+        String next = nextStep(server);
+        if (running.isPresent() && !runsOwn && service.startsOwn()) {
+            String version = running.get().version();
+            if (ProgramVersion.isOlder(ProgramVersion.current(), version)) {
+                next =
+                        "the newer version %s runs until the next restart, so first read \"Downgrade\" in the manual's upgrade.md"
+                                .formatted(version);
+            } else {
+                plan.add(steps.restartService(MountState.read()));
+                next = "it was restarted, and runs version " + ProgramVersion.current();
+                runsOwn = true;
+            }
+        }
+        if (service.replacesCopy() && (runsOwn || server == Server.NONE)) {
+            plan.add(steps.deleteCopy());
+        }
+        String installed =
+                "installed %s, which runs %s"
+                        .formatted(service.target(), (service.program() + " " + options).strip());
+        return new SwitchPlan(
+                Optional.empty(), plan, List.of(installed, "it starts with the system; " + next));
     }
 
     private boolean isDiverted() throws IOException {
@@ -247,21 +282,16 @@ public final class NodeSwitch implements AutoCloseable {
                 .orElse(DataDirectory.OF_SYSTEM.path());
     }
 
-    private List<String> installed(Server server, String options) throws IOException {
-        String next =
-                switch (server) {
-                    case SERVICE -> "apply changes with 'systemctl restart jpmxcfs'";
-                    case JPMXCFS_BY_HAND ->
-                            "replace the daemon that was started by hand with 'jpmxcfs umount && systemctl start jpmxcfs'";
-                    default ->
-                            systemctl.isRunning()
-                                    ? "start it now with 'systemctl start jpmxcfs'"
-                                    : "systemd is not running now";
-                };
-        return List.of(
-                "installed %s, which runs %s"
-                        .formatted(service.target(), (service.program() + " " + options).strip()),
-                "it starts with the system; " + next);
+    private String nextStep(Server server) {
+        return switch (server) {
+            case SERVICE -> "apply changes with 'systemctl restart jpmxcfs'";
+            case JPMXCFS_BY_HAND ->
+                    "replace the daemon that was started by hand with 'jpmxcfs umount && systemctl start jpmxcfs'";
+            default ->
+                    systemctl.isRunning()
+                            ? "start it now with 'systemctl start jpmxcfs'"
+                            : "systemd is not running now";
+        };
     }
 
     // --- service uninstall ----------------------------------------------------------------------
@@ -394,13 +424,15 @@ public final class NodeSwitch implements AutoCloseable {
         requireNoService();
         steps.keepObserverOptions(options.isEmpty() ? observer.options() : options).action().run();
         steps.startObserver().action().run();
+        if (observer.replacesCopy()) {
+            observer.deleteUnusedCopy();
+        }
     }
 
     /** Stops the observer, and removes its unit and its options. */
     public void uninstallObserver() throws IOException {
         steps.disableObserver();
         observer.removeOptions();
-        observer.delete();
-        systemctl.reload();
+        steps.delete(observer);
     }
 }

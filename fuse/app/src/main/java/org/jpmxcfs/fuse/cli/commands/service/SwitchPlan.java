@@ -45,7 +45,8 @@ public record SwitchPlan(Optional<Handover> handover, List<Step> steps, List<Str
 
     /** One line that says what the steps achieve. */
     public String title() {
-        return handover.map(Handover::title).orElse("planned steps (no daemon is replaced):");
+        return handover.map(Handover::title)
+                .orElse("planned steps (pmxcfs is neither started nor stopped):");
     }
 
     /** The steps in words, in their order. */

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Step;
@@ -54,8 +55,29 @@ final class SwitchSteps {
                     if (!options.equals(service.options())) {
                         service.setOptions(options);
                     }
-                    service.write();
+                    write(service);
                 });
+    }
+
+    private void write(ServiceUnit unit) throws IOException {
+        unit.write();
+        Optional<Path> edited = unit.editedStart();
+        if (edited.isPresent()) {
+            String note =
+                    "%s was edited, so it stays; it starts %s"
+                            .formatted(edited.get(), unit.program());
+            notices.accept(
+                    unit.startsOwn()
+                            ? note
+                            : "%s: to run this version, name %s in that file, and run this again"
+                                    .formatted(note, unit.own().program()));
+        }
+    }
+
+    Step deleteCopy() {
+        return new Step(
+                "delete the copy of a clone or tarball, unless a unit still names it",
+                service::deleteUnusedCopy);
     }
 
     /** Stored options mean that the way back starts the observer again. */
@@ -79,18 +101,28 @@ final class SwitchSteps {
                         + Diversion.ASIDE_SUFFIX,
                 () -> {
                     for (Diversion diversion : Diversion.all(root)) {
-                        diversion.make(service.program());
+                        diversion.make(service.own().program());
                     }
                 });
     }
 
     Step startService(MountState before) {
         return new Step(
-                "start jpmxcfs, and check that it serves",
+                "start jpmxcfs, and check that it serves", () -> launchService("start", before));
+    }
+
+    Step restartService(MountState before) {
+        return new Step(
+                "restart jpmxcfs, which runs another installation, and check that it serves",
                 () -> {
-                    boolean hasIpc = !UnitOptions.parse(service.options()).has("--no-ipc");
-                    start(ServiceUnit.NAME, before, () -> isServiceAnswering(hasIpc));
+                    notices.accept("restarting the service; /etc/pve stays mounted");
+                    launchService("restart", before);
                 });
+    }
+
+    private void launchService(String verb, MountState before) throws IOException {
+        boolean hasIpc = !UnitOptions.parse(service.options()).has("--no-ipc");
+        start(verb, ServiceUnit.NAME, before, () -> isServiceAnswering(hasIpc));
     }
 
     private static boolean isServiceAnswering(boolean hasIpc) {
@@ -160,9 +192,15 @@ final class SwitchSteps {
                     if (!options.equals(service.options())) {
                         service.setOptions(options);
                     }
-                    service.delete();
-                    systemctl.reload();
+                    delete(service);
                 });
+    }
+
+    void delete(ServiceUnit unit) throws IOException {
+        unit.delete();
+        systemctl.reload();
+        unit.editedStart()
+                .ifPresent(file -> notices.accept(file + " was edited, so it stays, disabled"));
     }
 
     Step stopPmxcfs() {
@@ -180,7 +218,7 @@ final class SwitchSteps {
     Step startPmxcfs(MountState before) {
         return new Step(
                 "start pmxcfs, and check that it serves",
-                () -> start(ServiceUnit.ALIAS, before, () -> true));
+                () -> start("start", ServiceUnit.ALIAS, before, () -> true));
     }
 
     Step replaceObserver() {
@@ -219,7 +257,7 @@ final class SwitchSteps {
         return new Step(
                 "start the observer, which continues the history",
                 () -> {
-                    observer.write();
+                    write(observer);
                     systemctl.enable(ServiceUnit.OBSERVER);
                     if (systemctl.isRunning()) {
                         Instant began = Instant.now();
@@ -231,11 +269,11 @@ final class SwitchSteps {
     }
 
     /** Starts a unit, and waits until the mount is at least as good as before the switch. */
-    private void start(String unit, MountState before, BooleanSupplier isAnswering)
+    private void start(String verb, String unit, MountState before, BooleanSupplier isAnswering)
             throws IOException {
         Instant began = Instant.now();
         systemctl.run("reset-failed", unit);
-        if (systemctl.run(notices, "start", unit).status() != 0) {
+        if (systemctl.run(notices, verb, unit).status() != 0) {
             throw failedStart(unit, began);
         }
         if (!Polling.await(

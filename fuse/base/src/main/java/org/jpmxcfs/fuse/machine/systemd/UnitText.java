@@ -1,0 +1,93 @@
+package org.jpmxcfs.fuse.machine.systemd;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jpmxcfs.log.util.Sha256;
+
+/** The content of a unit file, or of a drop-in. */
+record UnitText(String text) {
+    private static final String KNOWN_UNITS = "known-units.sha256";
+    private static final String PROGRAM = Installation.PACKAGE.program().toString();
+    private static final String GUARD_SCRIPT = "bin/jpmxcfs-guard.sh";
+    private static final String PACKAGED_GUARD =
+            Installation.PACKAGE.directory().resolve(GUARD_SCRIPT).toString();
+
+    // See systemd.service(5), "Command lines".
+    private static final Pattern START =
+            Pattern.compile("(?m)^[ \t]*ExecStart[ \t]*=[ \t]*[-@:+!]*(\\S.*)");
+    private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|'[^']*'|\\S+");
+
+    static UnitText read(Path file) throws IOException {
+        return new UnitText(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+    }
+
+    /** The package's unit of this name, changed so that it starts a copy. */
+    static UnitText starting(Installation copy, String name) throws IOException {
+        String program = quoted(copy.program());
+        return new UnitText(
+                resource(name)
+                        .replace(PACKAGED_GUARD, quoted(copy.directory().resolve(GUARD_SCRIPT)))
+                        .replace("ExecStartPre=-+" + PROGRAM, "ExecStartPre=-+" + program)
+                        .replace("ExecStart=" + PROGRAM, "ExecStart=" + program));
+    }
+
+    /** Whether it differs from what this or any earlier version writes for a copy. */
+    boolean isEdited(Installation copy) throws IOException {
+        String packaged =
+                text.replace(quoted(copy.directory().resolve(GUARD_SCRIPT)), PACKAGED_GUARD)
+                        .replace(quoted(copy.program()), PROGRAM);
+        byte[] hash = Sha256.of(packaged.getBytes(StandardCharsets.UTF_8));
+        return !resource(KNOWN_UNITS).contains(HexFormat.of().formatHex(hash));
+    }
+
+    /**
+     * The program in its last line {@code ExecStart}; empty if it has none. Behind a wrapper such
+     * as {@code nice}, that is jpmxcfs if the line names it.
+     */
+    Optional<Path> program() {
+        return START.matcher(text.replace("\\\n", " "))
+                .results()
+                .reduce((earlier, later) -> later)
+                .map(line -> programIn(line.group(1)));
+    }
+
+    private static Path programIn(String command) {
+        List<String> words =
+                WORD.matcher(command)
+                        .results()
+                        .map(word -> word.group().replaceAll("^[\"']|[\"']$", ""))
+                        .toList();
+        return Path.of(
+                words.stream()
+                        .filter(word -> word.endsWith("/bin/jpmxcfs"))
+                        .findFirst()
+                        .orElse(words.get(0)));
+    }
+
+    boolean mentions(Installation installation) {
+        return text.contains(installation.directory().toString());
+    }
+
+    byte[] bytes() {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String resource(String name) throws IOException {
+        try (InputStream content = UnitText.class.getResourceAsStream(name)) {
+            return new String(content.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    // See systemd.unit(5), "Specifiers".
+    private static String quoted(Path program) {
+        String path = program.toString().replace("%", "%%").replace("$", "$$");
+        return '"' + path.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+}
