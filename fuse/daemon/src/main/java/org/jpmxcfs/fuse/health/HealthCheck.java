@@ -50,7 +50,8 @@ public final class HealthCheck {
                     "findings in the configuration: %d, see 'jpmxcfs check'".formatted(findings));
         }
         addMachine(report, data);
-        return report.verdict();
+        Health health = report.verdict();
+        return isOfSystem ? VersionCheck.addTo(health, status.daemon()) : health;
     }
 
     /** Judges a node whose daemon cannot be asked, for this reason. */

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
+import org.jpmxcfs.fuse.health.VersionCheck;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
@@ -60,11 +61,13 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
 
     private Health healthOf(LiveMount mount) throws UserException {
         activity = mount.activity();
+        boolean isOfSystem = mount.point().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
         if (mount.takesRequests()) {
-            return mount.ask(new Request.CheckHealth());
+            Health health = mount.ask(new Request.CheckHealth());
+            // An older daemon does not check its version.
+            return isOfSystem ? VersionCheck.addTo(health, mount.status().daemon()) : health;
         }
         // Another user than root sees less, but needs an answer, too.
-        boolean isOfSystem = mount.point().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
         return HealthCheck.of(
                 mount.status(),
                 isOfSystem,
