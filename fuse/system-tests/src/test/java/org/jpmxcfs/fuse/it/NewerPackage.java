@@ -27,6 +27,7 @@ final class NewerPackage {
         Path unpacked = shared.resolveSibling("newer");
         CommandRun.of("dpkg-deb", "--raw-extract", BootedSystem.PACKAGE + "", unpacked + "")
                 .requireSuccess();
+        Files.writeString(unpacked.resolve("usr/share/jpmxcfs/version"), VERSION + '\n');
         Path control = unpacked.resolve("DEBIAN/control");
         String text = Files.readString(control);
         Files.writeString(control, text.replaceFirst("(?m)^Version: .*", "Version: " + VERSION));
