@@ -163,7 +163,10 @@ final class HostNames implements AutoCloseable {
         }
     }
 
-    /** Reads the addresses of an earlier start from a file like /etc/hosts, and updates it. */
+    /**
+     * Reads the addresses of an earlier start from a file like /etc/hosts, and updates it. {@code
+     * jpmxcfs-quorumtool.pl} reads the file, too.
+     */
     synchronized void keepIn(Path hosts) {
         file = Optional.of(hosts);
         try {

@@ -259,6 +259,10 @@ public final class NettyLinks implements Links, AutoCloseable {
                 () -> {
                     addresses = configured;
                     detours = additional;
+                    // Also if it never dials: the name service may be down when it needs them.
+                    for (LinkAddress own : configured.getOrDefault(identity.nodeId(), List.of())) {
+                        var unused = resolve(own);
+                    }
                     // Only those that it knows: connect() would end the link to an unknown leader.
                     for (Member member : members) {
                         PeerLink peerLink = byId.get(member.id());

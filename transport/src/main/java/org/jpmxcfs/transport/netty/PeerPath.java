@@ -201,6 +201,7 @@ final class PeerPath {
     /** The peer has answered a ping on a connection between these addresses. */
     void confirm(InetAddress own, InetAddress ofPeer) {
         links.sockets.confirm(own);
+        links.ownAddress(this).ifPresent(configured -> links.names.confirm(configured.host(), own));
         if (address != null) {
             links.names.confirm(address.host(), ofPeer);
         }

@@ -8,10 +8,12 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +115,38 @@ class HostNameTest {
             Await.until(
                     "it is remembered", () -> one.links.names.resolveNow(NAME).equals(expected));
         }
+    }
+
+    @Test
+    void shouldRememberItsOwnAddressWithoutAPeer() throws IOException {
+        Path hosts = directory.resolve("hosts");
+        try (TestNode two = new TestNode(cluster.identity(2))) {
+            two.links.keepHostNamesIn(hosts);
+            two.links.names.service = at("127.0.0.2");
+
+            giveName(two);
+
+            awaitSaved(hosts);
+        }
+    }
+
+    @Test
+    void shouldRememberItsOwnNewAddressWithoutListeningOnTheName() throws IOException {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.32 " + NAME + "\n");
+        try (TestNode one = new TestNode(cluster.identity(1));
+                TestNode two = new TestNode(cluster.identity(2), "127.0.0.2")) {
+            two.links.keepHostNamesIn(hosts);
+            awaitAnswer(two, "127.0.0.2");
+            giveName(two);
+
+            one.connect(new Member(2, "node2", "127.0.0.2", two.port(), true));
+
+            awaitSaved(hosts);
+        }
+    }
+
+    private static void giveName(TestNode two) {
+        two.links.setAddresses(Map.of(2, List.of(new LinkAddress(0, NAME, two.port()))), Map.of());
     }
 
     @Test
