@@ -4,7 +4,7 @@
 # Monitors call it every minute, so it starts no Java. Only modules of perl-base may be used.
 use strict;
 use warnings;
-use Socket qw(getaddrinfo getnameinfo NI_NUMERICHOST NIx_NOSERV);
+use Socket qw(getaddrinfo getnameinfo AI_NUMERICHOST NI_NUMERICHOST NIx_NOSERV);
 
 my $ROOT = '';    # tests set it
 my $NAME = 'corosync-quorumtool';
@@ -101,16 +101,31 @@ sub membership {
     };
 }
 
-# The IP address of a host name or address; the name itself if it does not resolve.
+# The IP address that the daemon remembers for each host name. Only root can read the file.
+sub remembered_addresses {
+    my ($status) = @_;
+    return { reverse content_of("$ROOT$status->{dataDir}/cluster/hosts") =~ /^(\S+) (\S+)$/mg };
+}
+
+# The IP address of a host in its usual notation, or else its name. Nothing is looked up: the name server may be down.
 sub ip_of {
-    my ($host) = @_;
-    my (undef, $found) = getaddrinfo($host, '');
+    my ($host, $remembered) = @_;
+    my (undef, $found) = getaddrinfo($remembered->{$host} // $host, '', { flags => AI_NUMERICHOST });
     return $found ? (getnameinfo($found->{addr}, NI_NUMERICHOST, NIx_NOSERV))[1] : $host;
+}
+
+# The column 'Name': the node's name or first address, and with -a the addresses of its other links.
+sub name_text {
+    my ($node, $options, $remembered) = @_;
+    my @links = sort { $a->{link} <=> $b->{link} } grep { $_->{address} } @{ $node->{links} // [] };
+    my @others = $options->{a} ? grep { $_ ne $node->{address} } map { $_->{address} } @links : ();
+    return join ', ', $node->{name}, @others if !$options->{i};
+    return join ', ', map { ip_of($_, $remembered) } $node->{address}, @others;
 }
 
 sub id_text {
     my ($id, $options) = @_;
-    return $options =~ /H/ ? sprintf('0x%08x', $id) : $id;
+    return $options->{H} ? sprintf('0x%08x', $id) : $id;
 }
 
 sub heading {
@@ -149,17 +164,21 @@ sub quorum_text {
 
 # A witness appears as a QDevice does, without an address: scripts log in to each address of this list.
 sub nodes_text {
-    my ($membership, $options) = @_;
+    my ($status, $membership, $options) = @_;
     my $row = sub {
         my ($id, $votes, $device, $name) = @_;
-        my @columns = ($id, $votes, $membership->{has_witness} ? $device : ());
+        my @columns = ($id, $votes, $membership->{has_witness} || $options->{p} ? $device : ());
         return join('', map { sprintf '%10s ', $_ } @columns) . "$name\n";
     };
     my $witness_votes = $membership->{witness_votes};
     my $text = "\n" . heading('Membership information') . $row->(qw(Nodeid Votes Qdevice Name));
-    for my $node (@{ $membership->{nodes} }) {
-        my $name = ($options =~ /i/ ? ip_of($node->{address}) : $node->{name}) . ($node->{self} ? ' (local)' : '');
-        my $device = $witness_votes ? 'A,V,NMW' : 'A,NV,NMW';
+    my $device = !$membership->{has_witness} ? 'NR' : $witness_votes ? 'A,V,NMW' : 'A,NV,NMW';
+    my $remembered = remembered_addresses($status);
+    my @nodes = @{ $membership->{nodes} };
+    my %names = map { $_->{id} => name_text($_, $options, $remembered) } @nodes;
+    @nodes = sort { $names{ $a->{id} } cmp $names{ $b->{id} } } @nodes if $options->{order} =~ /^n/;
+    for my $node (@nodes) {
+        my $name = $names{ $node->{id} } . ($node->{self} ? ' (local)' : '');
         $text .= $row->(id_text($node->{id}, $options), $node->{voter} ? 1 : 0, $device, $name);
     }
     if ($membership->{has_witness}) {
@@ -168,22 +187,47 @@ sub nodes_text {
     return $text;
 }
 
-my $options = join '', @ARGV;
-my $sets_expected_votes = grep { /^-[sliH]*e/ } @ARGV;
-run_original() if !$sets_expected_votes && grep { !/^-[sliH]+\z/ } @ARGV;
+# The letters of the options as the original reads them, with the last command and the order of the list.
+# Nothing if the original only prints its help, its version or a mistake.
+sub parse_options {
+    my (@words) = @_;
+    my %options = (command => 's', order => 'a');
+    while ((my $word = shift @words // '--') ne '--') {
+        next if $word !~ /^-./s;
+        my ($flags, $letter, $value) = $word =~ /^-([slmfapiH]*)(?:([evno])(.*))?\z/s or return;
+        if ($letter) {
+            $value = shift @words // return if $value eq '';
+            $options{order} = $value if $letter eq 'o';
+            return if $options{order} !~ /^[ain]/;
+        }
+        for my $option (split //, $flags . ($letter // '')) {
+            $options{$option} = 1;
+            $options{command} = $option if $option =~ /[slmfev]/;
+        }
+    }
+    return \%options;
+}
+
+# The commands -f and -v change Corosync's QDevice and votes, and report no quorum.
+my $options = parse_options(@ARGV);
+run_original() if !$options || $options->{command} =~ /[fv]/;
 
 my $is_member = has_data_of_member();
 my $status = parse_json(read_status($is_member ? $MEMBER_SECONDS_MAX : $OTHER_SECONDS_MAX));
 run_original() if $status ? ($status->{mode} // '') ne 'cluster' : !$is_member;
 
-if ($sets_expected_votes) {
+if ($options->{command} eq 'e') {
     fail("the expected votes of a Raft cluster cannot be set; if a majority is lost permanently, see 'jpmxcfs cluster recover --help'");
+}
+if ($options->{command} eq 'm') {
+    fail("-m cannot monitor the quorum of a Raft cluster; run 'watch $NAME -s', or '$NAME.distrib -m' for Corosync's own");
 }
 $status or fail("the quorum is unknown, because this Raft member's status cannot be read from $MOUNT; run 'jpmxcfs health' as root");
 
 # The text is written at once, because a reader may close the pipe at the line 'Quorate'.
 my $membership = membership($status);
-my $lists_only_nodes = $options =~ /l[^s]*\z/;
-my $text = ($lists_only_nodes ? '' : quorum_text($status, $membership, $options)) . nodes_text($membership, $options);
+my $lists_only_nodes = $options->{command} eq 'l';
+my $text = $lists_only_nodes ? '' : quorum_text($status, $membership, $options);
+$text .= nodes_text($status, $membership, $options);
 syswrite(STDOUT, $text) // fail("standard output: $!");
 exit($lists_only_nodes || $status->{quorate} ? 0 : $EXIT_NOT_QUORATE);

@@ -59,8 +59,20 @@ class QuorumToolTest {
             throws IOException {
         serveRaft(isQuorate, members);
 
+        requireRecorded(recording, "-s", "-siH", "-l");
+    }
+
+    @Test
+    void shouldReadOtherOptionsAsTheOriginalDoes() throws IOException {
+        serveRaft(true, "node:on node:on:zeta node:on:alpha");
+
+        requireRecorded(
+                "other-options", "-p", "-msai -n 2", "-s -l -o n", "-lpHoi", "-v 1 word -l -- -s");
+    }
+
+    private void requireRecorded(String recording, String... options) throws IOException {
         StringBuilder session = new StringBuilder();
-        for (String option : List.of("-s", "-siH", "-l")) {
+        for (String option : options) {
             CommandRun run = run(option);
             session.append("$ corosync-quorumtool " + option + "\n" + run.out() + run.err());
             session.append("exit status " + run.status() + "\n");
@@ -87,7 +99,45 @@ class QuorumToolTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-e 1", "-e1"})
+    @ValueSource(strings = {"-p", "-sa", "-s -o i", "-n 2", "-fs", "-"})
+    void shouldReportALostQuorumInEachForm(String words) throws IOException {
+        serveRaft(false, "node:on node:off");
+
+        CommandRun run = run(words);
+
+        assertEquals(2, run.status(), run::toString);
+        assertTrue(run.out().contains("Quorate:          No\n"), run::toString);
+    }
+
+    /** The name service knows localhost, so an address in its place would show a lookup. */
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.7 localhost, 10.0.0.7",
+        "fd00:0:0:0:0:0:0:7 localhost, fd00::7",
+        "10.0.0.7 other.example, localhost"
+    })
+    void shouldPrintTheRememberedAddressAndLookUpNoName(String remembered, String printed)
+            throws IOException {
+        serveRaft(true, "node:on");
+        String status = Files.readString(root.resolve("etc/pve/.jpmxcfs"));
+        write("etc/pve/.jpmxcfs", status.replace("10.180.0.1", "localhost"));
+        write(MEMBER_DATA + "/hosts", "10.0.0.6 first.example\n" + remembered + "\n");
+
+        String nodes = run("-li").out();
+
+        assertTrue(nodes.endsWith(" 1 " + printed + " (local)\n"), nodes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-m", "-s -pm"})
+    void shouldRefuseToMonitor(String words) throws IOException {
+        serveRaft(true, "node:on");
+
+        requireFailure("run 'watch corosync-quorumtool -s'", run(words));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-e 1", "-e1", "-pe 1"})
     void shouldRefuseToSetTheExpectedVotes(String words) throws IOException {
         serveRaft(false, "node:on node:off");
 
@@ -95,8 +145,8 @@ class QuorumToolTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-V", "-m", "-s -a"})
-    void shouldLeaveOtherOptionsToTheOriginal(String words) throws IOException {
+    @ValueSource(strings = {"-V", "-hs", "--help", "-s -x", "-o x", "-o", "-f", "-s -v 0 -n 2"})
+    void shouldLeaveFormsThatReportNoQuorumToTheOriginal(String words) throws IOException {
         serveRaft(true, "node:on");
 
         assertEquals("original " + words + "\n", run(words).out());
@@ -114,6 +164,7 @@ class QuorumToolTest {
 
         assertEquals("original -siH\n", run("-siH").out());
         assertEquals("original -e 1\n", run("-e 1").out());
+        assertEquals("original -m\n", run("-m").out());
     }
 
     @Test
@@ -134,24 +185,26 @@ class QuorumToolTest {
         assertTrue(run.err().contains(reason), run::toString);
     }
 
-    /** Each member is KIND:STATE, and the first is this node. */
+    /** Each member is KIND:STATE or KIND:STATE:NAME, and the first is this node. */
     private void serveRaft(boolean isQuorate, String members) throws IOException {
         List<String> objects = new ArrayList<>();
         for (String member : members.split(" ", -1)) {
-            String kind = member.substring(0, member.indexOf(':'));
+            String[] parts = member.split(":", -1);
+            String kind = parts[0];
             int id = objects.size() + 1;
             objects.add(
-                    "{'name':'node%d','id':%1$d,'address':'10.180.0.%1$d','self':%b,'voter':%b,'online':%b%s%s}"
+                    "{'id':%d,'address':'10.180.0.%1$d','links':[{'link':1,'address':'10.181.0.%1$d'},{'link':0,'address':'10.180.0.%1$d'},{'link':2}],'name':'%s','self':%b,'voter':%b,'online':%b%s%s}"
                             .formatted(
                                     id,
+                                    parts.length > 2 ? parts[2] : "node" + id,
                                     id == 1,
                                     !kind.equals("standby"),
-                                    member.endsWith(":on"),
-                                    member.endsWith(":off") ? "" : ",'quorate':" + isQuorate,
+                                    parts[1].equals("on"),
+                                    parts[1].equals("off") ? "" : ",'quorate':" + isQuorate,
                                     kind.equals("node") ? "" : ",'kind':'" + kind + "'"));
         }
         String json =
-                "{'quorate':%b,'trouble':'a \\'b\\' ]}','mode':'cluster','cluster':{'term':26},'members':%s}"
+                "{'dataDir':'/var/lib/pve-cluster','quorate':%b,'trouble':'a \\'b\\' ]}','mode':'cluster','cluster':{'term':26},'members':%s}"
                         .formatted(isQuorate, objects)
                         .replace('\'', '"');
         // Through the daemon's record, so that the script reads the fields that the daemon writes.
