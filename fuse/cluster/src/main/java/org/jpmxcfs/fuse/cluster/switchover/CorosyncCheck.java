@@ -8,7 +8,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.cpg.Corosync;
 import org.jpmxcfs.transport.corosync.cpg.CorosyncCallException;
 import org.jpmxcfs.transport.corosync.cpg.CpgGroup;
@@ -21,14 +23,14 @@ final class CorosyncCheck {
 
     private CorosyncCheck() {}
 
-    /** Why Corosync cannot order the changes of these nodes, in one line; empty if it can. */
-    static String trouble(List<Member> nodes) {
+    /** Why Corosync cannot order the changes of this cluster, in one line; empty if it can. */
+    static String trouble(CorosyncConf conf) {
         CompletableFuture<String> trouble = new CompletableFuture<>();
         QuorumTracker.Listener listener =
                 new QuorumTracker.Listener() {
                     @Override
                     public void changed(boolean isQuorate, long ring, List<Integer> nodeIds) {
-                        trouble.complete(describe(nodes, isQuorate, nodeIds));
+                        trouble.complete(describe(conf, isQuorate, nodeIds));
                     }
 
                     @Override
@@ -53,9 +55,9 @@ final class CorosyncCheck {
         }
     }
 
-    private static String describe(List<Member> nodes, boolean isQuorate, List<Integer> present) {
+    static String describe(CorosyncConf conf, boolean isQuorate, List<Integer> present) {
         String missing =
-                nodes.stream()
+                conf.nodes().stream()
                         .filter(node -> !present.contains(node.id()))
                         .map(Member::name)
                         .collect(Collectors.joining(", "));
@@ -63,7 +65,18 @@ final class CorosyncCheck {
             return "Corosync on this node cannot reach %s: run 'corosync-cfgtool -R', or 'systemctl restart corosync' there if that does not help"
                     .formatted(missing);
         }
-        return isQuorate ? "" : "Corosync on this node has no quorum";
+        if (isQuorate) {
+            return "";
+        }
+        // All members are present, so Corosync expects the votes of nodes that have left.
+        String removals =
+                conf.separatedNodes().stream()
+                        .map(node -> "'jpmxcfs node remove %s', ".formatted(Printable.line(node)))
+                        .collect(Collectors.joining());
+        return removals.isEmpty()
+                ? "Corosync on this node has no quorum: run 'corosync-cfgtool -R', or 'systemctl restart corosync' on all nodes if that does not help"
+                : "Corosync on this node has no quorum, because it counts the votes of separated nodes: run %sand then 'corosync-cfgtool -R'"
+                        .formatted(removals);
     }
 
     /** Ids of those of the given nodes with a process in a group; empty if that is unknown. */

@@ -495,7 +495,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                 if (request.engine() == Engine.COROSYNC) {
                     trouble =
                             host.mayUseCorosync()
-                                    ? CorosyncCheck.trouble(nodes)
+                                    ? CorosyncCheck.trouble(conversion.conf())
                                     : "the daemon there does not run on the system's data directory, so it does not use Corosync: start it with --corosync-conf";
                 } else {
                     connect(nodes);
