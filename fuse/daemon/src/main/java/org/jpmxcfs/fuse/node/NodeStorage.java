@@ -131,7 +131,12 @@ final class NodeStorage extends NodePart {
             MovedHistory.ofObserver(config.data());
         }
         if (config.engine() == Engine.LOCAL) {
-            NodeRecord.change(config.data(), NodeStorage::servingAlone);
+            NodeRecord node = NodeRecord.change(config.data(), NodeStorage::servingAlone);
+            if (node.state() instanceof NodeState.Member) {
+                notices.accept(
+                        "%s belongs to a Raft member, which after --local no longer starts in its cluster, even if nothing is written: unless the directory is a copy, the member must leave and join again; see docs/nodes.md#let-a-member-join-again"
+                                .formatted(config.data()));
+            }
             StoppedNode.continueJournal(config.data());
         } else {
             member = StoredMember.of(config.data(), config.nodeName());

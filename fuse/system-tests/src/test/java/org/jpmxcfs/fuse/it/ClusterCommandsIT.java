@@ -40,7 +40,7 @@ class ClusterCommandsIT {
 
         // when
         CommandRun created = create();
-        daemon.start("--no-ipc");
+        CommandRun member = daemon.tryStart("--no-ipc");
         Until.holds("it leads itself", () -> daemon.status().quorate());
         Files.writeString(mount.resolve("storage.cfg"), "dir: local\n");
         Files.createDirectories(mount.resolve("nodes/node9/qemu-server"));
@@ -58,11 +58,15 @@ class ClusterCommandsIT {
         CommandRun notMounted = daemon.run("cluster", "status", mount + "");
         CommandRun joined = join(invited.out().lines().findFirst().orElse(""));
         CommandRun left = daemon.runOnData("cluster", "leave", "--to-local", "--purge");
-        daemon.start("--no-ipc");
+        CommandRun standalone = daemon.tryStart("--no-ipc");
         CommandRun inNoCluster = daemon.run("cluster", "status", "--verify", mount + "");
 
         // then
         created.requireSuccess();
+        member.requireSuccess();
+        assertTrue(member.err().contains("must leave and join again"), member::toString);
+        standalone.requireSuccess();
+        assertFalse(standalone.err().contains("join again"), standalone::toString);
         assertEquals(1, Files.readAllLines(token).size());
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));
