@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -58,6 +60,8 @@ class ObservedNodeTest {
     private static final int CHANGES = 5_000;
     private static final int BEHIND_MAX = 50;
     private static final int WRITER = 3;
+    private static final int SAVES_MAX = 600;
+    private static final long SAVE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** For tests that wait for a comparison with the mount. */
     private static final LongSupplier FAST_CLOCK = () -> 10 * System.nanoTime();
@@ -182,6 +186,38 @@ class ObservedNodeTest {
             observer.catchUp();
 
             assertEquals(peer.version(), node.materializer.tree().version());
+        }
+    }
+
+    /** Each save waits a second for its author, and by then further saves are waiting. */
+    @Test
+    @Tag("slow")
+    void shouldCatchUpAndStopBesideAWriterThatNeverPauses() throws Exception {
+        // given
+        long home = peer.makeDirectory(peer.makeDirectory(0, "nodes"), "node3");
+        long guests = peer.makeDirectory(home, "qemu-server");
+        long guest = peer.create(guests, "100.conf");
+        CompletableFuture<Void> caughtUp = CompletableFuture.runAsync(this::catchUp);
+
+        // when
+        for (int cores = 1; !caughtUp.isDone(); cores++) {
+            assertTrue(cores < SAVES_MAX, "it has not caught up");
+            peer.write(guest, guests, "100.conf", bytes("cores: %04d\n".formatted(cores)));
+            LockSupport.parkNanos(SAVE_INTERVAL_NANOS);
+        }
+        caughtUp.join();
+        observer.close();
+
+        // then
+        assertEquals(peer.version(), node.materializer.tree().version());
+        begin();
+    }
+
+    private void catchUp() {
+        try {
+            observer.catchUp();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

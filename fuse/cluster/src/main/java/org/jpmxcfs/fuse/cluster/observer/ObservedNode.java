@@ -397,6 +397,15 @@ public final class ObservedNode implements Ordering, Sequencer {
         }
     }
 
+    /** Those that came during the last round would otherwise belong to the gap of this stop. */
+    private void recordLastChanges() {
+        try {
+            observed.applyWaiting();
+        } catch (IOException e) {
+            LOG.warn("the last changes are recorded at the next start: {}", FailureText.of(e));
+        }
+    }
+
     @Override
     public void close() {
         noteStopIfPlanned();
@@ -405,6 +414,7 @@ public final class ObservedNode implements Ordering, Sequencer {
                 notices.close(); // ends the wait of the task
             }
             task.close();
+            recordLastChanges();
             logCopier.close();
             exchange.close();
             authors.close();

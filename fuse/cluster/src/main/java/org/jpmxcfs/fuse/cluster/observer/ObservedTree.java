@@ -105,6 +105,7 @@ final class ObservedTree implements AutoCloseable {
         return materializer.tree();
     }
 
+    /** Applies all transactions that were made before this call. Later ones may stay waiting. */
     synchronized void follow() throws IOException {
         if (!Files.exists(database)) {
             return; // pmxcfs is about to make another one, as when its node joins a cluster
@@ -114,26 +115,44 @@ final class ObservedTree implements AutoCloseable {
             gap = "the database of pmxcfs was replaced";
         }
         RequestUsers.Mark start = authors.requests().mark();
+        long startNanos = System.nanoTime();
         if (gap != null) {
             compare(gap);
         }
-        applyAll();
+        applyUpTo(startNanos);
         if (reader.wasInterrupted()) {
+            applyWaiting(); // they come before what is missing
             compare(unlessResuming("edited by another program, or while pmxcfs restarted"));
         } else if (System.nanoTime() - comparedNanos > COMPARISON_NANOS) {
             compare("found by the hourly comparison");
         }
-        applyAll();
-        authors.writers().forgetBefore(drainedNanos);
+        applyUpTo(startNanos);
+        authors.writers().forgetBefore(ahead.isEmpty() ? drainedNanos : nextAfterNanos());
         authors.requests().caughtUp(start);
     }
 
-    private void applyAll() throws IOException {
-        for (readAhead(); !ahead.isEmpty(); readAhead()) {
+    /** Without a limit, a steady writer whose changes wait for their authors would never end it. */
+    private void applyUpTo(long nanos) throws IOException {
+        for (readAhead(); !ahead.isEmpty() && nextAfterNanos() - nanos <= 0; readAhead()) {
             applyNext();
             if (gap != null) {
                 compare(gap);
             }
+        }
+    }
+
+    /** When the first waiting transaction was not there yet. */
+    private long nextAfterNanos() {
+        return ahead.element().arrival.afterNanos();
+    }
+
+    /** Applies the transactions that are there now, up to the first gap. It copies no database. */
+    synchronized void applyWaiting() throws IOException {
+        if (gap == null) {
+            readAhead();
+        }
+        for (int left = ahead.size(); left > 0 && gap == null; left--) {
+            applyNext();
         }
     }
 
