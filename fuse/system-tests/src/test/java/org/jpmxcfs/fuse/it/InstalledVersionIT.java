@@ -13,7 +13,6 @@ import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,14 +30,19 @@ class InstalledVersionIT {
 
     private Path root;
     private String packaged;
-    @AutoClose private BootedSystem system;
+    private BootedSystem system;
+    @AutoClose private AutoCloseable machines;
 
-    @BeforeEach
-    void bootWithAnOlderTarball() throws IOException {
+    private void bootWithAnOlderTarball() throws IOException {
         root = Workplace.fresh(InstalledVersionIT.class);
         Path shared = BootedSystem.sharePackage(root);
         NewerPackage.ofTheSameBuild(shared);
         system = BootedSystem.bootInstalled(shared, root.resolve("boot.log"));
+        machines = system;
+        unpackAnOlderTarball();
+    }
+
+    private void unpackAnOlderTarball() {
         system.sh("cp -rL /usr/share/jpmxcfs /opt/app && rm -r /opt/app/cache");
         system.sh("echo %s >/opt/app/version".formatted(OLD));
         packaged = system.sh("cat /usr/share/jpmxcfs/version").strip();
@@ -48,6 +52,7 @@ class InstalledVersionIT {
     @ValueSource(booleans = {false, true})
     void shouldServeFromTheTarballToThePackageAndToANewerOne(boolean isMember) throws Exception {
         // given
+        bootWithAnOlderTarball();
         if (isMember) {
             system.sh("echo 127.0.1.1 $(hostname) >>/etc/hosts");
             system.sh(TARBALL + " cluster create home --address=127.0.1.1");
@@ -84,8 +89,29 @@ class InstalledVersionIT {
     }
 
     @Test
+    void shouldTakeOverOnAWitnessThatHasNoMount() throws IOException {
+        // given
+        BootedNodes nodes = BootedNodes.of(InstalledVersionIT.class, 2);
+        machines = nodes;
+        String start = " service install && systemctl start jpmxcfs";
+        BootedSystem node = nodes.bootCluster(1, PACKAGE + start).get(0);
+        String invitation = node.sh("jpmxcfs cluster invite pi --witness");
+        system = nodes.boot(2, "pi");
+        unpackAnOlderTarball();
+        system.sh("jpmxcfs cluster join " + invitation.lines().findFirst().orElseThrow());
+        system.sh(TARBALL + start);
+
+        // when
+        assertSays("it was restarted", "jpmxcfs service install");
+
+        // then
+        assertServiceRuns(PACKAGE, packaged);
+    }
+
+    @Test
     void shouldGoToANewerTarballAndKeepItsEditedUnit() throws Exception {
         // given
+        bootWithAnOlderTarball();
         system.sh("jpmxcfs service install && systemctl start jpmxcfs");
         BusyClient writer = new BusyClient(system, root.resolve("writer.out"));
 
@@ -116,6 +142,7 @@ class InstalledVersionIT {
     @Test
     void shouldObserveFromTheTarballToThePackageAndToANewerOne() throws IOException {
         // given: a database as pmxcfs leaves it
+        bootWithAnOlderTarball();
         system.sh("jpmxcfs mount /mnt --local && jpmxcfs umount /mnt");
         system.sh("rm -r /var/lib/pve-cluster/journal");
         system.sh(TARBALL + " observe --install");

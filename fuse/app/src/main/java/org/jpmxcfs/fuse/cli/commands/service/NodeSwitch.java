@@ -16,7 +16,6 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
-import org.jpmxcfs.fuse.machine.systemd.Installation;
 import org.jpmxcfs.fuse.machine.systemd.RunningProgram;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
@@ -174,9 +173,8 @@ public final class NodeSwitch implements AutoCloseable {
      */
     private SwitchPlan withoutHandover(Server server, List<Step> plan, String options)
             throws IOException {
-        Installation own = service.own();
         Optional<RunningProgram> running = systemctl.programOf(ServiceUnit.NAME);
-        boolean runsOwn = running.filter(one -> one.installation().isSame(own)).isPresent();
+        boolean runsOwn = steps.isRunningOwn();
         String next = nextStep(server);
         if (running.isPresent() && !runsOwn && service.startsOwn()) {
             String version = running.get().version();

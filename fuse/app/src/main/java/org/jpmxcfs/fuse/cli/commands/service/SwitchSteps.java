@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.fuse.machine.systemd.BareDirectory;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
+import org.jpmxcfs.fuse.machine.systemd.Installation;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
@@ -108,21 +109,46 @@ final class SwitchSteps {
 
     Step startService(MountState before) {
         return new Step(
-                "start jpmxcfs, and check that it serves", () -> launchService("start", before));
+                "start jpmxcfs, and check that it serves",
+                () -> {
+                    boolean hasIpc = !UnitOptions.parse(service.options()).has("--no-ipc");
+                    start(ServiceUnit.NAME, before, () -> isServiceAnswering(hasIpc));
+                });
     }
 
+    /** The old daemon hands its mount over; a witness has none. */
     Step restartService(MountState before) {
         return new Step(
                 "restart jpmxcfs, which runs another installation, and check that it serves",
                 () -> {
                     notices.accept("restarting the service; /etc/pve stays mounted");
-                    launchService("restart", before);
+                    restart(ServiceUnit.NAME);
+                    if (!isRunningOwn()) {
+                        throw new UserException(
+                                "%s still does not run %s: see 'systemctl cat %1$s'"
+                                        .formatted(ServiceUnit.NAME, service.own().program()));
+                    }
+                    if (!Polling.await(
+                            READY_WITHIN, () -> MountState.read().compareTo(before) >= 0)) {
+                        throw notReady(ServiceUnit.NAME, "does not serve /etc/pve as before");
+                    }
                 });
     }
 
-    private void launchService(String verb, MountState before) throws IOException {
-        boolean hasIpc = !UnitOptions.parse(service.options()).has("--no-ipc");
-        start(verb, ServiceUnit.NAME, before, () -> isServiceAnswering(hasIpc));
+    /** Whether the service runs from the installation that this command installs. */
+    boolean isRunningOwn() throws IOException {
+        Installation own = service.own();
+        return systemctl
+                .programOf(ServiceUnit.NAME)
+                .filter(running -> running.installation().isSame(own))
+                .isPresent();
+    }
+
+    private void restart(String unit) throws IOException {
+        Instant began = Instant.now();
+        if (systemctl.run(notices, "restart", unit).status() != 0) {
+            throw failedStart(unit, began);
+        }
     }
 
     private static boolean isServiceAnswering(boolean hasIpc) {
@@ -218,7 +244,7 @@ final class SwitchSteps {
     Step startPmxcfs(MountState before) {
         return new Step(
                 "start pmxcfs, and check that it serves",
-                () -> start("start", ServiceUnit.ALIAS, before, () -> true));
+                () -> start(ServiceUnit.ALIAS, before, () -> true));
     }
 
     Step replaceObserver() {
@@ -260,20 +286,17 @@ final class SwitchSteps {
                     write(observer);
                     systemctl.enable(ServiceUnit.OBSERVER);
                     if (systemctl.isRunning()) {
-                        Instant began = Instant.now();
-                        if (systemctl.run(notices, "restart", ServiceUnit.OBSERVER).status() != 0) {
-                            throw failedStart(ServiceUnit.OBSERVER, began);
-                        }
+                        restart(ServiceUnit.OBSERVER);
                     }
                 });
     }
 
     /** Starts a unit, and waits until the mount is at least as good as before the switch. */
-    private void start(String verb, String unit, MountState before, BooleanSupplier isAnswering)
+    private void start(String unit, MountState before, BooleanSupplier isAnswering)
             throws IOException {
         Instant began = Instant.now();
         systemctl.run("reset-failed", unit);
-        if (systemctl.run(notices, verb, unit).status() != 0) {
+        if (systemctl.run(notices, "start", unit).status() != 0) {
             throw failedStart(unit, began);
         }
         if (!Polling.await(
