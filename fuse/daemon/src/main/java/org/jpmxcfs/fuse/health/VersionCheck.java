@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.health;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +33,7 @@ public final class VersionCheck {
                         .filter(name -> ServiceUnit.runs(name, pid))
                         .findFirst();
         Optional<Installation> afterRestart =
-                unit.flatMap(VersionCheck::startedBy)
+                unit.flatMap(name -> new ServiceUnit(Path.of("/"), name).started())
                         .or(() -> RunningProgram.of(pid).map(RunningProgram::installation));
         Optional<Release> newer = afterRestart.flatMap(next -> newerIn(next, daemon));
         if (newer.isPresent()) {
@@ -55,14 +54,6 @@ public final class VersionCheck {
             return add(health, daemon.version(), newer.get(), install, Instant.now());
         }
         return health;
-    }
-
-    private static Optional<Installation> startedBy(String unit) {
-        try {
-            return new ServiceUnit(Path.of("/"), unit).started();
-        } catch (IOException unreadable) {
-            return Optional.empty();
-        }
     }
 
     private static Optional<Release> newerIn(Installation installation, NodeStatus.Daemon daemon) {

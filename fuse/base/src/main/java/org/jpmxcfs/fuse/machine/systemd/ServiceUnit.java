@@ -137,12 +137,16 @@ public final class ServiceUnit {
                 withDropIns(isEdited(written) ? Stream.of(written) : Stream.empty()));
     }
 
-    /** What the unit starts as its files are now; empty if it is not installed. */
-    public Optional<Installation> started() throws IOException {
-        Optional<Path> start = lastWithProgram(withDropIns(file().stream()));
-        return start.isPresent()
-                ? UnitText.read(start.get()).program().map(Installation::new)
-                : Optional.empty();
+    /** What the unit starts now; empty if it is not installed, or this user may not read it. */
+    public Optional<Installation> started() {
+        try {
+            Optional<Path> start = lastWithProgram(withDropIns(file().stream()));
+            return start.isPresent()
+                    ? UnitText.read(start.get()).program().map(Installation::new)
+                    : Optional.empty();
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<Path> lastWithProgram(List<Path> files) throws IOException {
@@ -161,7 +165,7 @@ public final class ServiceUnit {
         Path directory = written.resolveSibling(name + ".d");
         if (Files.isDirectory(directory)) {
             try (Stream<Path> all = Files.list(directory)) {
-                all.filter(file -> file.toString().endsWith(".conf") && Files.exists(file))
+                all.filter(file -> file.toString().endsWith(".conf") && Files.isRegularFile(file))
                         .sorted()
                         .forEach(files::add);
             }
