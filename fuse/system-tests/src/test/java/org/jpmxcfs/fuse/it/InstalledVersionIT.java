@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +31,12 @@ class InstalledVersionIT {
     private Path root;
     private String packaged;
     private BootedSystem system;
-    @AutoClose private AutoCloseable machines;
+    private AutoCloseable machines = () -> {};
+
+    @AfterEach
+    void shutDown() throws Exception {
+        machines.close();
+    }
 
     private void bootWithAnOlderTarball() throws IOException {
         root = Workplace.fresh(InstalledVersionIT.class);
