@@ -84,8 +84,8 @@ class InstalledVersionIT {
         // when, then: between the two steps of an upgrade
         system.sh("dpkg --unpack /shared/newer.deb");
         assertEquals(NewerPackage.VERSION, serviceStatus().path("nextVersion").asText());
-        Until.holds("no alarm", () -> system.run("jpmxcfs", "health").status() == 0);
-        assertSays(NewerPackage.VERSION + ": run 'systemctl restart jpmxcfs'", "jpmxcfs health");
+        String remark = "(?s)OK: .* installed 2.0.0: run 'systemctl restart jpmxcfs'.*";
+        Until.holds("a remark", () -> system.run("jpmxcfs", "health").out().matches(remark));
 
         // when, then
         system.sh("dpkg --configure --pending");
