@@ -292,6 +292,7 @@ class RequestThreadsTest {
     private final class Bursts implements RequestThreads.Receiver {
         final RequestThreads pool = new RequestThreads(Path.of("/mnt"), true, Long.MAX_VALUE);
         final Set<Thread> started = ConcurrentHashMap.newKeySet();
+        private final Set<Thread> receiving = ConcurrentHashMap.newKeySet();
         private final Set<Thread> answering = ConcurrentHashMap.newKeySet();
         private volatile CountDownLatch received = new CountDownLatch(0);
 
@@ -315,6 +316,9 @@ class RequestThreadsTest {
         }
 
         private boolean isIdle() {
+            if (receiving.size() < THREADS) {
+                return false; // a thread that has got a turn looks spare until it wakes up
+            }
             long spareCount =
                     started.stream()
                             .filter(thread -> pool.equals(LockSupport.getBlocker(thread)))
@@ -324,11 +328,13 @@ class RequestThreadsTest {
 
         @Override
         public int receive() {
+            receiving.add(Thread.currentThread());
             return take(requests);
         }
 
         @Override
         public void answer(int size) {
+            receiving.remove(Thread.currentThread());
             pool.passTurn();
             answering.add(Thread.currentThread());
             received.countDown();
