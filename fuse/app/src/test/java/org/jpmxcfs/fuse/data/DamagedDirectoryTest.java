@@ -221,6 +221,53 @@ class DamagedDirectoryTest {
         assertContains(startWith("fr"), "'jpmxcfs restore / --at=3 --exact'");
     }
 
+    @Test
+    void shouldNameTheLastEntryOfABackupWhoseDatabaseLagged() throws IOException {
+        // given
+        unpackLaggingBackupAfterAKill();
+
+        // when
+        String notice = startWith("fr");
+
+        // then
+        assertContains(notice, "lacked entries 1 to 5", "'jpmxcfs restore / --at=3 --exact'");
+    }
+
+    /** On an observer, a restore would change the live tree of pmxcfs. */
+    @Test
+    void shouldAdviseAnObserverNoRestoreOfALaggingBackup() throws IOException {
+        // given
+        unpackLaggingBackupAfterAKill();
+        DiskLimits.setObserver(new DataDirectory(dir), true);
+
+        // when, then
+        assertEquals("", startWith("fr"));
+    }
+
+    @Test
+    void shouldAdviseAnObserverNoRestoreAfterAnOlderCopy() throws IOException {
+        // given
+        Path backup = backUpWith("de");
+        runAndWrite(OPTIONS, "fr");
+        DirectoryCopy.TAR.copy(backup, dir);
+        DiskLimits.setObserver(new DataDirectory(dir), true);
+
+        // when
+        String notice = startWith("de");
+
+        // then
+        assertContains(notice, "'jpmxcfs restore / --at=5 --into=FILE.db'");
+    }
+
+    /** The backup ends with "de", as did the database before the kill. The journal has "fr". */
+    private void unpackLaggingBackupAfterAKill() throws IOException {
+        Path backup = backUpWith("de");
+        Path killed = backUpWith("fr");
+        FileTree.delete(dir);
+        Files.move(killed, dir);
+        DirectoryCopy.TAR.copy(backup, dir);
+    }
+
     /** A power failure can take back commits that retention has relied on. */
     @Test
     void shouldNotTakeADatabaseThatRetentionHasPassedForABackup() throws IOException {

@@ -47,11 +47,15 @@ public final class DatabaseImport {
      */
     public record Result(
             TreeDifference difference, long firstIndex, long lastIndex, int supersededCount) {
-        /** What was done and how it is undone, for people. */
-        public String text(boolean isInCluster) {
+        /**
+         * What was done and how it is undone, for people.
+         *
+         * @param isShared whether a restore would change the tree of a cluster or of pmxcfs
+         */
+        public String text(boolean isShared) {
             long before = firstIndex - 1;
             String undo =
-                    isInCluster
+                    isShared
                             ? "'jpmxcfs restore / --at=%d --into=FILE.db' writes the previous tree to a file"
                             : "To undo it: 'jpmxcfs restore / --at=%d --exact'";
             String superseded =

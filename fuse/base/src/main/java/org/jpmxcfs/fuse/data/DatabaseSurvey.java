@@ -259,10 +259,10 @@ final class DatabaseSurvey {
     }
 
     /** The last entry of the backup that the database is part of; its own if it came back alone. */
-    private long endOfBackup() throws IOException {
+    long endOfBackup() throws IOException {
         long index = found.position().appliedIndex();
         boolean isAlone =
-                fingerprint.appliedIndex(found.position().journalId().orElseThrow()) > index;
+                found.position().journalId().map(fingerprint::appliedIndex).orElse(-1L) > index;
         return isAlone || index + 1 < survey.inventory().firstIndex()
                 ? index
                 : survey.files().endOfBackup(index);

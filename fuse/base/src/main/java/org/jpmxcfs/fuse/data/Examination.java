@@ -331,6 +331,15 @@ public final class Examination {
                 && !survey.endsInRaft(); // a former member lacks the uncommitted entries
     }
 
+    /** The last entry of that backup. Ask before the journal is repaired or opened. */
+    long endOfBackup() throws IOException {
+        try {
+            return new DatabaseSurvey(data, found, survey, member).endOfBackup();
+        } catch (JournalException unreadable) { // an advice must not stop the start
+            return verdict.journalEnd();
+        }
+    }
+
     /** The {@code corosync.conf} of the tree that a start would begin with. */
     public Conf storedConf() throws IOException {
         return switch (verdict.action()) {

@@ -2,11 +2,13 @@ package org.jpmxcfs.fuse.data;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.data.Examination.Depth;
@@ -208,9 +210,10 @@ public final class Recovery {
         DataVerdict found = examination.verdict();
         boolean isRebuilt = found.action() == DataVerdict.Action.REBUILD;
         String served = isRebuilt || !report.findings().isEmpty() ? report.served() : "";
+        OptionalLong backupEnd = endOfPossibleBackup();
         repairAtStart(isRebuilt ? "" : " This node serves " + served + ".");
         switch (examination.verdict().action()) {
-            case CONTINUE -> reportLag();
+            case CONTINUE -> backupEnd.ifPresent(this::reportLag);
             case IMPORT -> importChanged(found);
             case BEGIN_JOURNAL -> beginJournal();
             case REBUILD -> {
@@ -254,17 +257,38 @@ public final class Recovery {
         }
     }
 
-    private void reportLag() {
-        if (examination.mayBeBackup()) {
-            long index = examination.origin().position().appliedIndex();
-            notices.accept(
-                    "%s lacked %s of the journal, and was brought up to date. If you restored this file from a backup to return to its older tree, run 'jpmxcfs restore / --at=%d --exact'."
-                            .formatted(
-                                    data.database(),
-                                    new EntryRange(index + 1, examination.verdict().journalEnd())
-                                            .text(),
-                                    index));
+    /** An observer's tree is that of pmxcfs, which a restore would change. */
+    private boolean isObserver() {
+        return Files.exists(data.observerMark());
+    }
+
+    /** The last entry of the backup that a lagging database may be a part of. */
+    private OptionalLong endOfPossibleBackup() throws IOException {
+        boolean isPossible =
+                examination.verdict().action() == DataVerdict.Action.CONTINUE
+                        && !isObserver()
+                        && examination.mayBeBackup();
+        return isPossible ? OptionalLong.of(examination.endOfBackup()) : OptionalLong.empty();
+    }
+
+    private void reportLag(long backupEnd) {
+        long index = examination.origin().position().appliedIndex();
+        long journalEnd = examination.verdict().journalEnd();
+        if (index >= journalEnd) {
+            return;
         }
+        // A backup that ends with the journal is being served, unless its database came back alone.
+        String advice =
+                backupEnd < journalEnd
+                        ? "If you restored a backup to return to its older tree, run 'jpmxcfs restore / --at=%d --exact'"
+                                .formatted(backupEnd)
+                        : "If you restored only this file to return to its older tree, see 'jpmxcfs history' for the changes since";
+        notices.accept(
+                "%s lacked %s of the journal, and was brought up to date. %s."
+                        .formatted(
+                                data.database(),
+                                new EntryRange(index + 1, journalEnd).text(),
+                                advice));
     }
 
     private String reasonToRebuild() {
@@ -415,7 +439,8 @@ public final class Recovery {
                             : cause.isDatabaseAhead()
                                     ? "its newer changes were recorded as entries %d to %d."
                                             .formatted(done.firstIndex(), done.lastIndex())
-                                    : done.text(wanted.find(CorosyncConf.PATH) != null);
+                                    : done.text(
+                                            isObserver() || wanted.find(CorosyncConf.PATH) != null);
             String kept = exchange();
             notices.accept(database + " was " + reason + ": " + changes + kept);
             leftOut.forEach(line -> notices.accept(database + ": " + line));
