@@ -90,6 +90,7 @@ final class NodeLife {
     private OpenStorage node;
     private String newestFile = ""; // is not deleted, which could bring an earlier tree back
     private long writtenIndex;
+    private long uncheckpointedIndex = -1; // of a commit that a kill has left in the log alone
 
     NodeLife(Path directory, Role role, Random random) throws IOException {
         this.name = directory.getFileName().toString();
@@ -327,8 +328,12 @@ final class NodeLife {
 
     /** Ends the daemon; returns the last entry of the database with its write-ahead log. */
     private long end() throws IOException {
-        writtenIndex = node.materializer().flushedIndex();
-        boolean isLagging = writtenIndex < lastIndex();
+        long flushedIndex = node.materializer().flushedIndex();
+        // A start after a kill makes no checkpoint before its first flush.
+        if (flushedIndex != uncheckpointedIndex) {
+            writtenIndex = flushedIndex;
+        }
+        boolean isLagging = flushedIndex < lastIndex();
         int choice = random.nextInt(7);
         if (choice < 2) {
             steps.add("kill");
@@ -338,6 +343,7 @@ final class NodeLife {
             steps.add("kill between commit and checkpoint");
             node.materializer().onFlush(nanos -> freeze());
             returnToFrozen();
+            uncheckpointedIndex = lastIndex();
             return lastIndex();
         } else if (choice == 3 && isLagging) {
             steps.add("stop without writing the database");
@@ -348,8 +354,9 @@ final class NodeLife {
             node.saveCommitted();
             node.close();
             writtenIndex = lastIndex();
+            return writtenIndex;
         }
-        return writtenIndex;
+        return flushedIndex;
     }
 
     /** The last flush fails, as on a full disk; all else stops in order. */

@@ -60,6 +60,16 @@ class RecoveryPropertyTest {
         judgeSeeds(SEED_COUNT, Optional.empty(), RecoveryCase::run);
     }
 
+    /** The database has had no checkpoint since the backup, so it looks as after a power cut. */
+    @Test
+    void shouldKeepAllChangesWhereABackupOnlyTakesBackTheWriteAheadLog() throws IOException {
+        NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
+        RecoveryCase observer = new RecoveryCase(46_687, temp.resolve("case"), origins);
+
+        assertFalse(observer.run().containsValue(false), observer::transcript);
+        assertTrue(observer.transcript().contains("serves tree 129 of 129"), observer::transcript);
+    }
+
     @Test
     void shouldAnswerWithWhatWasServedOrRefuse() throws IOException {
         judgeSeeds(
