@@ -20,6 +20,7 @@ abstract class GroupDriver<G extends ReplicatedGroup<?>> {
     final GroupLink link;
     final Runnable wake;
     private final ArrayDeque<Consumer<? super G>> inputs = new ArrayDeque<>(); // guarded by this
+    private final ArrayDeque<Consumer<? super G>> followUps = new ArrayDeque<>(); // the same
     private boolean isProcessing; // guarded by this
 
     /**
@@ -64,7 +65,10 @@ abstract class GroupDriver<G extends ReplicatedGroup<?>> {
         if (!isProcessing) {
             isProcessing = true;
             try {
-                while (!inputs.isEmpty()) {
+                while (!inputs.isEmpty() || !followUps.isEmpty()) {
+                    while (!followUps.isEmpty()) {
+                        inputs.addFirst(followUps.removeLast());
+                    }
                     long seconds = System.currentTimeMillis() / 1000;
                     step(inputs.remove(), new StepTime(System.nanoTime(), seconds));
                 }
@@ -74,8 +78,11 @@ abstract class GroupDriver<G extends ReplicatedGroup<?>> {
         }
     }
 
-    /** Queues an input before all others. Called by a step. */
+    /**
+     * Queues an input before all that wait, but behind those that the same step has queued here.
+     * Called by a step.
+     */
     final void processNext(Consumer<? super G> input) {
-        inputs.addFirst(input);
+        followUps.add(input);
     }
 }
