@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -133,11 +134,25 @@ public final class MixedCluster implements AutoCloseable {
         return online == nodes.size() && members.contains("\"quorate\": 1") && isReady;
     }
 
+    /** Ends all processes, also if the test's timeout has interrupted it or a node cannot close. */
     @Override
     public void close() throws IOException {
-        for (GroupNode node : nodes) {
-            node.close();
+        boolean isInterrupted = Thread.interrupted(); // each wait would fail at once
+        try (lan) {
+            closeAll(nodes.iterator());
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
-        lan.close();
+    }
+
+    private static void closeAll(Iterator<GroupNode> open) throws IOException {
+        if (open.hasNext()) {
+            GroupNode node = open.next();
+            try (node) {
+                closeAll(open);
+            }
+        }
     }
 }

@@ -12,10 +12,12 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jpmxcfs.fuse.it.ConstantReaders;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MixedClusterIT {
     private static final int COUNT = 3;
     private static final int CHANGES_EACH = Integer.getInteger("corosync.changes", 1_200);
+    private static final Duration REJOIN_WITHIN = Duration.ofMinutes(2);
 
     @BeforeEach
     void requirePeer() {
@@ -94,7 +97,7 @@ class MixedClusterIT {
                     .requireSuccess();
 
             // then
-            requireEqualAfterRejoin(cluster, own, "WRITE g");
+            int rejoinCount = requireEqualAfterRejoin(cluster, own, 0);
 
             // when
             Files.write(peer.path("g"), new byte[] {1, 2, 3}, StandardOpenOption.WRITE);
@@ -106,7 +109,7 @@ class MixedClusterIT {
             }
 
             // then
-            requireEqualAfterRejoin(cluster, own, "WRITE h");
+            rejoinCount = requireEqualAfterRejoin(cluster, own, rejoinCount);
             cluster.awaitEqual("after the short writes");
 
             // when
@@ -117,18 +120,26 @@ class MixedClusterIT {
                     () -> Files.move(peer.path("full"), peer.path("empty"), ATOMIC_MOVE));
 
             // then
-            requireEqualAfterRejoin(cluster, own, "RENAME full to empty");
+            requireEqualAfterRejoin(cluster, own, rejoinCount);
             Files.createDirectories(peer.path("empty/moved"));
             cluster.awaitEqual("after the refused rename");
         }
     }
 
-    /** A verification repairs what it finds, so the logs must show that it has found nothing. */
-    private static void requireEqualAfterRejoin(
-            MixedCluster cluster, CorosyncNode own, String change) throws IOException {
-        Until.holds(
-                "a rejoin",
-                () -> own.daemon().foregroundErr().contains("synchronised again: " + change));
+    /**
+     * Waits for a further rejoin, and returns the number of all rejoins. A verification repairs
+     * what it finds, so the logs must show that it has found nothing.
+     */
+    private static int requireEqualAfterRejoin(
+            MixedCluster cluster, CorosyncNode own, int earlierCount) throws IOException {
+        AtomicReference<String> seen = new AtomicReference<>();
+        Until.holdsWithin(
+                REJOIN_WITHIN,
+                () -> "rejoin %d in this log:%n%s".formatted(earlierCount + 1, seen.get()),
+                () -> {
+                    seen.set(own.daemon().foregroundErr());
+                    return rejoinCount(seen.get()) > earlierCount;
+                });
         cluster.awaitWhole();
         cluster.requireVerified();
         String log = own.daemon().foregroundErr();
@@ -138,6 +149,12 @@ class MixedClusterIT {
                 assertFalse(peer.output().contains("wrong checksum"), peer.output());
             }
         }
+        return rejoinCount(log);
+    }
+
+    /** Several changes may share a rejoin, whose line names only one of them. */
+    private static int rejoinCount(String log) {
+        return (int) log.lines().filter(line -> line.contains("synchronised again: ")).count();
     }
 
     @Test
