@@ -24,7 +24,7 @@ public final class DatedCopy {
             return Optional.empty();
         }
         Path kept = nameOf(file, now);
-        DurableFiles.move(file, kept);
+        DurableFiles.moveExisting(file, kept);
         return Optional.of(kept);
     }
 

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -52,12 +53,21 @@ public final class DurableFiles {
         }
     }
 
-    /** Syncs a finished file, or the names in a directory, and renames it on its disk. */
+    /** Syncs a finished file, or a directory with everything below it, and renames it. */
     public static void move(Path finished, Path target) throws IOException {
-        if (!Files.isSymbolicLink(finished)) {
-            sync(finished);
-        }
+        syncAll(finished);
         rename(finished, target);
+    }
+
+    /**
+     * As {@link #move}, but syncs no file below a directory. It is for files that the caller has
+     * not written, such as a journal that is put aside: on a busy disk, each sync takes seconds.
+     */
+    public static void moveExisting(Path existing, Path target) throws IOException {
+        if (!Files.isSymbolicLink(existing)) {
+            sync(existing);
+        }
+        rename(existing, target);
     }
 
     private static void rename(Path from, Path to) throws IOException {
@@ -83,7 +93,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Syncs a directory with everything below it. */
+    /** Syncs a file, or a directory with everything below it. Symbolic links are not followed. */
     public static void syncAll(Path root) throws IOException {
         List<Path> found;
         try (Stream<Path> all =
@@ -92,6 +102,8 @@ public final class DurableFiles {
                         Integer.MAX_VALUE,
                         (file, is) -> is.isRegularFile() || is.isDirectory())) {
             found = all.toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
         for (Path file : found) {
             sync(file);

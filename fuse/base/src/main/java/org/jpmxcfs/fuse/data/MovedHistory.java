@@ -90,13 +90,12 @@ public final class MovedHistory {
 
     private static void moveOrCopy(Path from, Path to) throws IOException {
         try {
-            DurableFiles.move(from, to);
+            DurableFiles.moveExisting(from, to);
         } catch (AtomicMoveNotSupportedException otherDisk) {
             Path copy = to.resolveSibling(to.getFileName() + ".new");
             try {
                 FileTree.delete(copy);
                 FileTree.copy(from, copy);
-                DurableFiles.syncAll(copy);
                 DurableFiles.move(copy, to);
             } finally {
                 FileTree.delete(copy); // the disk may be full
@@ -108,7 +107,7 @@ public final class MovedHistory {
     private static void remove(Path file) throws IOException {
         Path old = file.resolveSibling(file.getFileName() + ".old");
         FileTree.delete(old); // a crash may have left it
-        DurableFiles.move(file, old);
+        DurableFiles.moveExisting(file, old);
         FileTree.delete(old);
     }
 }

@@ -304,7 +304,7 @@ public record NodeRecord(
         if (Files.notExists(to.getParent())) {
             Files.createDirectory(to.getParent(), FileTree.OWNER_ONLY);
         }
-        DurableFiles.move(from, to);
+        DurableFiles.moveExisting(from, to);
         try {
             if (!from.getParent().equals(data.path())) {
                 Files.delete(from.getParent());

@@ -106,7 +106,6 @@ public final class StrayFiles {
                 Path copy = unfinished.resolve(file.getFileName());
                 FileTree.copy(file, copy, LinkOption.NOFOLLOW_LINKS);
             }
-            DurableFiles.syncAll(unfinished);
             DurableFiles.move(unfinished, find);
         } finally {
             FileTree.delete(unfinished);

@@ -93,7 +93,7 @@ public record Installation(Path program) {
             FileTree.delete(fresh);
         } else {
             FileTree.delete(directory);
-            DurableFiles.move(fresh, directory);
+            DurableFiles.moveExisting(fresh, directory);
         }
     }
 }

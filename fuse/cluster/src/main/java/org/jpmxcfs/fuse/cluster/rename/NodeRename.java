@@ -300,7 +300,7 @@ public record NodeRename(
     public void changeMachine() throws IOException {
         begin();
         for (Map.Entry<Path, Path> graph : graphs().entrySet()) {
-            DurableFiles.move(graph.getKey(), graph.getValue());
+            DurableFiles.moveExisting(graph.getKey(), graph.getValue());
         }
         for (Map.Entry<Path, String> text : texts(from, to).entrySet()) {
             Path file = text.getKey();
