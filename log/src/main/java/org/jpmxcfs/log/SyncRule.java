@@ -6,7 +6,7 @@ public interface SyncRule {
     enum SyncDelay {
         /** No delay beyond that of every entry. */
         NONE,
-        /** For the sync window that the user has set. */
+        /** For the sync window that the user has set, if any. */
         WINDOW,
         /** The time after which the kernel writes a changed file back: 30 s. */
         KERNEL

@@ -17,8 +17,8 @@ import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * Distinguishes frequently rewritten files, such as the status of a service, from occasional edits.
- * Only the former may delay their sync. The thread that applies entries reports them here; any
- * thread may ask.
+ * Only the former may delay their sync: ephemeral files always, the others only if the user has set
+ * a sync window. The thread that applies entries reports them here; any thread may ask.
  *
  * <p>A change is a rewrite if its path was changed less than a minute before. Writes that follow
  * each other within a second are one change, such as a large copy, however long it takes. A

@@ -63,8 +63,8 @@ public final class WritesBenchmark implements Callable<Integer> {
     @Option(
             names = "--sync-window",
             split = ",",
-            description = "Settings of the daemon to compare (default: 5s).")
-    private List<String> syncWindows = List.of("5s");
+            description = "Settings of the daemon to compare, such as none,5s (default: none).")
+    private List<String> syncWindows = List.of("none");
 
     @Option(
             names = "--replay",
@@ -131,7 +131,8 @@ public final class WritesBenchmark implements Callable<Integer> {
             Path data = scratch.directory().resolve("data");
             BlockDevice loop =
                     BlockDevice.loop(disk, scratch.directory().resolve("disk.img"), data);
-            List<String> options = List.of("--sync-window=" + syncWindow);
+            List<String> options =
+                    syncWindow.equals("none") ? List.of() : List.of("--sync-window=" + syncWindow);
             try (Daemon daemon = program.start(scratch.directory(), options)) {
                 String name = disk.name().toLowerCase(Locale.ROOT) + " " + syncWindow;
                 measure(name, daemon.mountPoint(), loop);

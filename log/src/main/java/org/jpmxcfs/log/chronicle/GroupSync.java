@@ -30,7 +30,8 @@ final class GroupSync {
     private final SegmentWriter writer;
     private final LongSupplier lastIndex;
     private final long batchNanos;
-    private final long delayNanos; // 0 if no entry may be delayed
+    private final long windowNanos; // 0 for none
+    private final boolean allowsDelay;
     final BackgroundTask task =
             new BackgroundTask("journal-sync", 0, this::syncIfDue, (reason, e) -> {});
     private volatile SyncRule rule = SyncRule.NONE;
@@ -53,8 +54,8 @@ final class GroupSync {
         this.writer = writer;
         this.lastIndex = lastIndex;
         this.batchNanos = TimeUnit.MILLISECONDS.toNanos(config.batchMillis());
-        boolean isDelayed = config.delayMillis() > config.batchMillis();
-        this.delayNanos = isDelayed ? TimeUnit.MILLISECONDS.toNanos(config.delayMillis()) : 0;
+        this.windowNanos = TimeUnit.MILLISECONDS.toNanos(config.delayMillis());
+        this.allowsDelay = windowNanos == 0 || windowNanos > batchNanos;
         this.syncedIndex = lastIndex.getAsLong();
     }
 
@@ -208,7 +209,7 @@ final class GroupSync {
 
     /** How long the unsynced entries may still wait; 0 or less if they must be synced now. */
     private long remainingDelayNanos(long last) {
-        long allowedNanos = delayNanos == 0 ? 0 : nanos(rule.delay(syncedIndex, last));
+        long allowedNanos = allowsDelay ? nanos(rule.delay(syncedIndex, last)) : 0;
         if (allowedNanos == 0 || writer.unsyncedBytes() > DELAYED_BYTES_MAX) {
             return 0;
         }
@@ -225,8 +226,8 @@ final class GroupSync {
     private long nanos(SyncRule.SyncDelay delay) {
         return switch (delay) {
             case NONE -> 0;
-            case WINDOW -> delayNanos;
-            case KERNEL -> Math.max(delayNanos, KERNEL_DELAY_NANOS);
+            case WINDOW -> windowNanos;
+            case KERNEL -> Math.max(windowNanos, KERNEL_DELAY_NANOS);
         };
     }
 }

@@ -9,7 +9,8 @@ import java.nio.file.Path;
  * @param coveredIndex index up to which a durable view holds everything; 0 for none. Older segments
  *     are not checked at open, and a journal that does not exist yet begins after it
  * @param batchMillis how long the background sync waits for further entries after an append
- * @param delayMillis how long a {@link org.jpmxcfs.log.SyncRule} may delay the sync of an entry
+ * @param delayMillis the sync window of a {@link org.jpmxcfs.log.SyncRule}; 0 for none. A window of
+ *     at most {@code batchMillis} also turns the rule's longer delay off
  * @param segmentMillis time after which a new segment begins
  * @param segmentBytes size after which a new segment begins
  */
@@ -22,7 +23,6 @@ public record JournalConfig(
         long segmentMillis,
         long segmentBytes) {
     private static final int BATCH_MILLIS = 20;
-    private static final int DELAY_MILLIS = 5_000;
     private static final long HOUR_MILLIS = 3_600_000;
     private static final long SEGMENT_BYTES = 64 << 20;
 
@@ -35,10 +35,9 @@ public record JournalConfig(
         }
     }
 
-    /** The defaults: nothing covered, 20 ms and 5 s, one hour, 64 MiB. */
+    /** The defaults: nothing covered, 20 ms, no sync window, one hour, 64 MiB. */
     public static JournalConfig of(Path directory, String bootId) {
-        return new JournalConfig(
-                directory, bootId, 0, BATCH_MILLIS, DELAY_MILLIS, HOUR_MILLIS, SEGMENT_BYTES);
+        return new JournalConfig(directory, bootId, 0, BATCH_MILLIS, 0, HOUR_MILLIS, SEGMENT_BYTES);
     }
 
     public JournalConfig withCoveredIndex(long index) {

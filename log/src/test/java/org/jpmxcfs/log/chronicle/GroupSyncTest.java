@@ -94,6 +94,30 @@ class GroupSyncTest {
     }
 
     @Test
+    void shouldSyncARewriteAtOnceByDefault() throws Exception {
+        JournalConfig config = JournalConfig.of(directory, "boot-1");
+        assertEquals(0, config.delayMillis());
+        try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
+            // given a status file whose sync waits
+            AtomicLong asked = new AtomicLong();
+            journal.setSyncRule(
+                    (syncedIndex, lastIndex) -> {
+                        asked.set(lastIndex);
+                        return lastIndex == 1 ? SyncDelay.KERNEL : SyncDelay.WINDOW;
+                    });
+            Samples.append(journal, 1);
+            Samples.await(() -> asked.get() == 1);
+
+            // when another file is rewritten
+            Samples.append(journal, 1);
+
+            // then one sync covers both
+            Samples.await(() -> journal.syncedIndex() == 2 && journal.syncStatus().syncCount() > 0);
+            assertEquals(1, journal.syncStatus().syncCount());
+        }
+    }
+
+    @Test
     void shouldDelayNothingIfTheWindowIsNoLongerThanABatch() throws Exception {
         try (ChronicleJournal journal = open(20, 20)) {
             // given

@@ -45,6 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class Archive implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Archive.class);
 
+    /** A filling syncs when it ends, so the background sync is in no hurry. */
+    private static final int SYNC_BATCH_MILLIS = 5_000;
+
     /** The IDs of the redactions that the journal has been through. */
     @FunctionalInterface
     public interface RedactionIds {
@@ -117,7 +120,7 @@ public final class Archive implements AutoCloseable {
         this.config =
                 JournalConfig.of(files.records(), ofJournal.bootId())
                         .withSegments(ofJournal.segmentMillis(), ofJournal.segmentBytes())
-                        .withBatchMillis(ofJournal.delayMillis());
+                        .withBatchMillis(SYNC_BATCH_MILLIS);
         this.journal = journal;
         this.materializer = materializer;
         this.indexer = files.indexer();

@@ -119,13 +119,12 @@ public final class MountCommand extends PrintingCommand {
     @Option(
             names = "--sync-window",
             paramLabel = "DURATION",
-            defaultValue = "5s",
             converter = Converters.ToSyncWindow.class,
             description =
-                    "With 'batch': how long the sync may wait for a file that is written"
-                            + " again within a minute (default: ${DEFAULT-VALUE}; 30 s for locks and"
-                            + " the status of HA). 20ms turns this off.")
-    private Duration syncWindow;
+                    "With 'batch': let the sync wait this long for any file that is written"
+                            + " again within a minute. By default only locks and the status of HA"
+                            + " wait, for 30 s; 20ms turns that off too.")
+    private Duration syncWindow = StorageSettings.DEFAULT.syncWindow();
 
     @Option(
             names = "--binding",

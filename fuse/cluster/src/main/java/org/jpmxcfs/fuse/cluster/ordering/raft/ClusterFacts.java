@@ -184,7 +184,7 @@ record ClusterFacts(
     }
 
     private static String wentOn(String name, String missing) {
-        return "%s lost power, and the cluster continued without %s: changes of the last 20 ms before the power failure may be lost (5 s for frequently rewritten files, see --sync-window; 30 s for locks and HA status); the log of %s will list the lost changes when that node returns"
+        return "%s lost power, and the cluster continued without %s: changes without fsync from the last 20 ms before the power failure may be lost (30 s for locks and HA status); the log of %s will list the lost changes when that node returns"
                 .formatted(name, missing, missing);
     }
 
