@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cluster.ordering.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,14 +12,22 @@ import java.sql.Statement;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cluster.membership.TestMembers;
 import org.jpmxcfs.fuse.cluster.membership.TestMembers.Running;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.LossNote;
+import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose state is wrong, and which cannot store that it gives it up. */
+/** A member that gives up a state which the cluster does not have. */
 @Tag("slow")
 class RejoinTest {
     private static final int CHANGES = 150; // nodes compare their states every 64 entries
@@ -68,6 +77,47 @@ class RejoinTest {
         Until.holds("it is online again", () -> third(one).online() && isShownToProxmox(one));
         assertEquals("", trouble(wrong));
         assertEquals(CHANGES - 1, wrong.files.read("f").orElseThrow()[0] & 0xff);
+    }
+
+    @Test
+    void shouldWarnOfChangesThatItHasGivenUp() throws Exception {
+        // given changes that only node3 has kept through a power failure
+        members = new TestMembers(dir);
+        Running one = members.found();
+        Running two = members.join("node2", one);
+        Running three = members.join("node3", one);
+        members.stopAll();
+        DataDirectory data = TestMembers.data(three.machine);
+        appendCommittedChanges(data, three.stored.marks());
+        Running first = members.start(one.machine, "node1");
+        members.start(two.machine, "node2");
+        Until.holds("the others go on", first::isQuorate);
+
+        // when
+        Running late = members.start(three.machine, "node3");
+
+        // then
+        Until.holds("it takes part", late::isQuorate);
+        assertEquals(Optional.empty(), late.files.read("lost0"));
+        String warning = LossNote.in(data).warning().orElseThrow();
+        assertTrue(warning.contains("has given up changes that the cluster lacks"), warning);
+        assertTrue(Files.exists(Path.of(warning.replaceAll(".* backed up as ([^,]+),.*", "$1"))));
+        assertEquals(Optional.empty(), LossNote.in(TestMembers.data(one.machine)).warning());
+    }
+
+    private static void appendCommittedChanges(DataDirectory data, MarkFile marks)
+            throws Exception {
+        Recovery.Opened storage = Recovery.withDefaults(data, line -> {}).open(Optional.of(marks));
+        try (ChronicleJournal journal = storage.journal()) {
+            storage.materializer().close();
+            for (int i = 0; i < CHANGES; i++) {
+                Mutation change = new Mutation.Create(Location.of("lost" + i));
+                journal.append(
+                        new Entry(
+                                journal.lastIndex() + 1, journal.ballot().term(), 3, 0, 0, change));
+            }
+            journal.saveCommitted(journal.lastIndex());
+        }
     }
 
     private static void falsifyChecksum(Path database) throws Exception {

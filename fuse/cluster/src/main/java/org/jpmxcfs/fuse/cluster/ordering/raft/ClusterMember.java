@@ -149,7 +149,7 @@ public final class ClusterMember extends ClusterOrdering {
                         stored.marks(),
                         journal,
                         materializer,
-                        data.database(),
+                        data,
                         state,
                         sequencer,
                         watch,

@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -28,7 +30,7 @@ final class Rejoin {
     private final MarkFile marks;
     private final ChronicleJournal journal;
     private final Materializer materializer;
-    private final Path database;
+    private final DataDirectory data;
     private final MemberState state;
     private final ClusterSequencer sequencer;
     private final WatchThread watch;
@@ -45,7 +47,7 @@ final class Rejoin {
             MarkFile marks,
             ChronicleJournal journal,
             Materializer materializer,
-            Path database,
+            DataDirectory data,
             MemberState state,
             ClusterSequencer sequencer,
             WatchThread watch,
@@ -53,7 +55,7 @@ final class Rejoin {
         this.marks = marks;
         this.journal = journal;
         this.materializer = materializer;
-        this.database = database;
+        this.data = data;
         this.state = state;
         this.sequencer = sequencer;
         this.watch = watch;
@@ -129,13 +131,16 @@ final class Rejoin {
         }
     }
 
-    /** Copies the database, because an administrator may need the lost changes. */
+    /** Copies the database, because an administrator may need the lost changes, and warns. */
     private void keepState() throws IOException {
-        Path kept = DatedCopy.nameOf(database, Instant.now());
+        Instant now = Instant.now();
+        Path kept = DatedCopy.nameOf(data.database(), now);
         materializer.copyTo(kept);
-        LOG.warn(
-                "the previous tree of this node is backed up as {}; to inspect the backup, run 'jpmxcfs db import' with an empty --data-dir",
-                kept);
+        LossNote.report(
+                data,
+                "this node has given up changes that the cluster lacks: its log names the files, and its previous tree is backed up as %s, which 'jpmxcfs db import' opens in an empty --data-dir"
+                        .formatted(kept),
+                now);
         hasLostChanges = false;
     }
 
