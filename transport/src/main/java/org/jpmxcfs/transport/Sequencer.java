@@ -29,11 +29,17 @@ public interface Sequencer extends AutoCloseable {
 
     /**
      * Waits until everything that this node has acknowledged is on stable storage, for fsync(2).
+     * With Raft, that is the storage of a majority.
      *
-     * @return done, or refused with {@code IO_ERROR}
+     * @return done, or refused with {@code IO_ERROR}; with Raft, also refused as a mutation is
      */
     default Outcome sync() {
         return Outcome.done();
+    }
+
+    /** As {@link #sync}, but only for the disk of this node, so that it needs no quorum. */
+    default Outcome syncOwnDisk() {
+        return sync();
     }
 
     /** Whether this node has quorum now. */

@@ -47,6 +47,9 @@ final class SimulatedNode
     /** The longest time for which an idle node collects replies. */
     private static final long BATCH_NANOS_MAX = MILLIS;
 
+    /** One of so many writes is followed by fsync. */
+    private static final int FSYNC_ONE_OF = 16;
+
     /** The kinds of I/O on a node, each with its longest time on a healthy machine. */
     enum Io {
         /** Into the page cache: an entry, or a part of a snapshot. */
@@ -529,6 +532,14 @@ final class SimulatedNode
 
     @Override
     public void send(int to, Message message) {
+        if (message instanceof Message.SyncReply reply && !reply.ofMajority()) {
+            Violation.unless(
+                    reply.index() <= disk.view().index() // a snapshot is synced before the journal
+                            || disk.hasSynced(reply.index(), reply.term()),
+                    "fsync: node %d reports entry %d, which it has not synced",
+                    id,
+                    reply.index());
+        }
         loop.perform(
                 () -> {
                     if (simulation.node(id) == this) { // otherwise a clone has its links
@@ -590,6 +601,9 @@ final class SimulatedNode
             simulation.oracle().acknowledged(entry, token);
             simulation.clients().acknowledged(token);
             simulation.moves().applied(this, entry);
+            if (entry.index() % FSYNC_ONE_OF == 0) {
+                step(new Input.SyncWanted());
+            }
         }
     }
 

@@ -88,6 +88,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     final List<PeerConnection> unflushed = new ArrayList<>();
     final Map<Integer, LinkStatus> status = new ConcurrentHashMap<>(); // by node id
     final Map<Integer, Boolean> knowsRelay = new ConcurrentHashMap<>(); // by node id
+    final Map<Integer, Boolean> knowsSyncs = new ConcurrentHashMap<>(); // by node id
     final Set<PeerConnection> unidentified = new LinkedHashSet<>();
     final Exclusion exclusion = new Exclusion(this);
     final ListeningSockets sockets;
@@ -566,6 +567,11 @@ public final class NettyLinks implements Links, AutoCloseable {
     /** Whether the version of a member is known to answer no {@link Message.RelayQuery}. */
     public boolean lacksRelay(int member) {
         return !knowsRelay.getOrDefault(member, true);
+    }
+
+    @Override
+    public boolean hasMemberWithoutSyncReports() {
+        return knowsSyncs.containsValue(false);
     }
 
     /** Stops listening and closes every link. Any thread; returns within two seconds. */

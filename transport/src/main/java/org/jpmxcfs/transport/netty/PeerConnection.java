@@ -498,11 +498,23 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         return Tls.knowsRelay(tls());
     }
 
+    /** Whether the version of the peer answers a {@link Message.SyncQuery}. */
+    boolean knowsSyncs() {
+        return Tls.knowsSyncs(tls());
+    }
+
     /** Whether the peer reads this message. An older version would close the connection. */
     boolean reads(Message message) {
+        if (isAboutSync(message)) {
+            return knowsSyncs();
+        }
         return message instanceof Message.Reminder
                 ? Tls.knowsReminders(tls())
                 : !needsRelay(message) || knowsRelay();
+    }
+
+    private static boolean isAboutSync(Message message) {
+        return message instanceof Message.SyncQuery || message instanceof Message.SyncReply;
     }
 
     private static boolean needsRelay(Message message) {
@@ -536,6 +548,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 || message instanceof Message.AppliedQuery
                 || message instanceof Message.AppliedReply
                 || needsRelay(message)
+                || isAboutSync(message)
                 || message instanceof Message.Reminder
                 || message instanceof Message.CampaignNow;
     }

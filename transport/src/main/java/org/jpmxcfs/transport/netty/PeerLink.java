@@ -165,6 +165,7 @@ final class PeerLink {
         isSinglePath = !fresh.knowsPaths();
         knowsReceipts = fresh.knowsReceipts();
         links.knowsRelay.put(member.id(), fresh.knowsRelay());
+        links.knowsSyncs.put(member.id(), fresh.knowsSyncs());
         if (isRestarted) {
             path.detach(fresh); // so that the listener learns of the interruption
             review();
@@ -189,6 +190,7 @@ final class PeerLink {
         admission.close();
         paths.forEach(PeerPath::close);
         links.status.remove(member.id());
+        links.knowsSyncs.remove(member.id());
         scheduleReview();
     }
 
@@ -198,12 +200,17 @@ final class PeerLink {
     void send(Message message) {
         if (message instanceof Message.AppliedQuery query && !knowsReceipts) {
             // An older version would close the connection. So the query is answered locally.
-            Message reply = new Message.AppliedReply(query.term(), query.index());
-            links.loop.execute(() -> links.listener.received(member.id(), reply));
+            answerLocally(new Message.AppliedReply(query.term(), query.index()));
             return;
         }
         PeerConnection chosen = firstAnswering();
-        if (chosen == null || !chosen.reads(message)) {
+        if (chosen == null) {
+            return;
+        }
+        if (!chosen.reads(message)) {
+            if (message instanceof Message.SyncQuery query) {
+                answerLocally(new Message.SyncReply(query.term(), query.index(), false));
+            }
             return;
         }
         chosen.send(message);
@@ -217,6 +224,10 @@ final class PeerLink {
                 }
             }
         }
+    }
+
+    private void answerLocally(Message reply) {
+        links.loop.execute(() -> links.listener.received(member.id(), reply));
     }
 
     /** Null only if no connection is open: nothing overtakes the one that was heard last. */

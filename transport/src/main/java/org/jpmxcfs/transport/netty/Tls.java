@@ -27,6 +27,9 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 final class Tls implements AutoCloseable {
     static final String PROTOCOL = "TLSv1.3";
 
+    /** The protocol inside TLS of nodes that also sync on request, and report that. */
+    private static final String WITH_SYNCS = "jpmxcfs/10";
+
     /** The protocol inside TLS of nodes that also remind a follower of what it acknowledged. */
     private static final String WITH_REMINDERS = "jpmxcfs/9";
 
@@ -48,6 +51,7 @@ final class Tls implements AutoCloseable {
      */
     private static final List<String> LINK_PROTOCOLS =
             List.of(
+                    WITH_SYNCS,
                     WITH_REMINDERS,
                     WITH_RELAY,
                     WITH_RECEIPTS,
@@ -205,7 +209,12 @@ final class Tls implements AutoCloseable {
     }
 
     static boolean knowsReminders(SslHandler handler) {
-        return WITH_REMINDERS.equals(handler.engine().getApplicationProtocol());
+        return knowsSyncs(handler)
+                || WITH_REMINDERS.equals(handler.engine().getApplicationProtocol());
+    }
+
+    static boolean knowsSyncs(SslHandler handler) {
+        return WITH_SYNCS.equals(handler.engine().getApplicationProtocol());
     }
 
     @Override

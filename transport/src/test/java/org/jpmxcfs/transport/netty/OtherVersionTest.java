@@ -133,6 +133,31 @@ class OtherVersionTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"jpmxcfs/9, false", "jpmxcfs/10, true"})
+    void shouldBeAskedForASyncOnlyIfItCanReportOne(String protocol, boolean isSent)
+            throws IOException {
+        try (SSLServerSocket server = RawTls.listen(other, protocol);
+                TestNode one = new TestNode(cluster.identity(1))) {
+            one.connect(memberAt(server.getLocalPort()));
+            try (RawLink peer = RawLink.welcomed(server, cluster.id)) {
+                peer.read(); // a ping
+                Message query = new Message.SyncQuery(3, 7, false);
+                Message next = new Message.Stopped(3, 5);
+
+                one.send(2, query);
+                one.send(2, next);
+                one.onLoop(() -> {}); // runs after a local answer
+
+                assertEquals(new Frame.Carried(isSent ? query : next), peer.readAfterPings());
+                assertEquals(
+                        isSent ? List.of() : List.of(new Message.SyncReply(3, 7, false)),
+                        one.received.stream().map(TestNode.Received::message).toList());
+                assertEquals(!isSent, one.links.hasMemberWithoutSyncReports());
+            }
+        }
+    }
+
     /** Asks node2 for a receipt, and returns what the links answer in its place. */
     private static List<Message> localAnswers(TestNode node) {
         node.send(2, new Message.AppliedQuery(3, 7));

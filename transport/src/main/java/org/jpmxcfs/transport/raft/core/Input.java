@@ -32,13 +32,19 @@ public sealed interface Input {
     /** A caller waits until another node has applied all that this one has, or has no quorum. */
     record AwaitApplied(long waitId, int node) implements Input {}
 
+    /**
+     * A caller waits until a majority has synced all that this node has applied: see {@link
+     * Replica#majoritySyncedIndex}.
+     */
+    record SyncWanted() implements Input {}
+
     /** The disk has finished the {@linkplain Step#write writes} of the oldest steps with any. */
     record Stored(int stepCount) implements Input {}
 
     /**
-     * What earlier effects asked to be persisted is as durable as this node promises.
+     * What earlier effects asked to be persisted is synced.
      *
-     * @param ticket of the last entry that became durable; covers all before it
+     * @param ticket of the last entry that is synced; covers all before it
      */
     record Persisted(long ticket) implements Input {}
 

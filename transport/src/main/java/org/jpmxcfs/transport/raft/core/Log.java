@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.raft.core;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.log.util.Invariants;
@@ -38,8 +39,9 @@ public final class Log {
     private long lastIndex; // mark.index() <= lastIndex
 
     private long lastTicket; // each entry that is appended has the next one
+    private long requestedTicket = -1; // of the newest call of requestSync
     private long storedIndex;
-    private long durableIndex;
+    private long syncedIndex;
     private long committedIndex; // committedIndex <= lastIndex
     private long deliveredIndex; // deliveredIndex <= committedIndex
     private boolean isReading; // the next entries to deliver, on another thread
@@ -55,7 +57,7 @@ public final class Log {
         this.lastIndex = recovery.lastIndex;
         this.pendingBytesMax = settings.backlogBytesMax() / BACKLOG_PER_PENDING_WRITES;
         this.storedIndex = lastIndex;
-        this.durableIndex = lastIndex;
+        this.syncedIndex = source.isDurableAtOnce() ? 0 : lastIndex;
         this.committedIndex = recovery.committedIndex();
         this.deliveredIndex = recovery.appliedIndex;
         Invariants.check(
@@ -81,6 +83,11 @@ public final class Log {
         return terms.get(terms.size() - 1).term();
     }
 
+    /** The first entry of {@link #lastTerm}, or the mark if that entry is unknown. */
+    long lastTermIndex() {
+        return terms.get(terms.size() - 1).index();
+    }
+
     PendingWrites writes() {
         return writes;
     }
@@ -97,7 +104,12 @@ public final class Log {
 
     /** Entry up to which the journal is as durable as this node promises. */
     long durableIndex() {
-        return durableIndex;
+        return source.isDurableAtOnce() ? storedIndex : syncedIndex;
+    }
+
+    /** Entry up to which the journal is known to survive a power failure. */
+    long syncedIndex() {
+        return syncedIndex;
     }
 
     public long committedIndex() {
@@ -165,11 +177,16 @@ public final class Log {
         appendTerm(terms, entry.index(), entry.term());
         writes.addEntry(tail.add(entry));
         membership.appended(entry);
-        if (source.isDurableAtOnce()) {
-            step.persist(entry, 0);
-        } else {
-            lastTicket++;
-            step.persist(entry, lastTicket);
+        lastTicket++;
+        step.persist(entry, source.isDurableAtOnce() ? 0 : lastTicket);
+    }
+
+    /** Has the stored entries synced, unless that is done or under way. */
+    void requestSync(Step step) {
+        long ticket = lastTicket - (lastIndex - storedIndex);
+        if (source.isDurableAtOnce() && syncedIndex < storedIndex && ticket != requestedTicket) {
+            requestedTicket = ticket;
+            step.storedTicket = OptionalLong.of(ticket);
         }
     }
 
@@ -180,17 +197,14 @@ public final class Log {
     void stored(int stepCount) {
         writes.stored(stepCount);
         storedIndex = Math.max(storedIndex, lastIndex - writes.entryCount());
-        if (source.isDurableAtOnce()) {
-            durableIndex = storedIndex;
-        }
     }
 
     /**
-     * Everything up to this ticket of {@link Step#persist} is durable. Counted from the end, no
-     * entry that has taken the place of a synced one is among it.
+     * Everything up to this ticket is synced. Counted from the end, no entry that has taken the
+     * place of a synced one is among it.
      */
     void persisted(long ticket) {
-        durableIndex = Math.max(durableIndex, lastIndex - (lastTicket - ticket));
+        syncedIndex = Math.max(syncedIndex, lastIndex - (lastTicket - ticket));
     }
 
     void truncateFrom(long index, Step step) {
@@ -202,7 +216,7 @@ public final class Log {
         tail.removeFrom(index);
         membership.truncateFrom(index);
         storedIndex = Math.min(storedIndex, lastIndex);
-        durableIndex = Math.min(durableIndex, lastIndex);
+        syncedIndex = Math.min(syncedIndex, lastIndex);
         step.truncateFrom = index;
     }
 
@@ -315,7 +329,7 @@ public final class Log {
         tail.removeFrom(0);
         membership.restartAt(newMark);
         storedIndex = newMark.index();
-        durableIndex = newMark.index();
+        syncedIndex = newMark.index();
         committedIndex = newMark.index();
         deliveredIndex = newMark.index();
         step.restartAt = newMark;

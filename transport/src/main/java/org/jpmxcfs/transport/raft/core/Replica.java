@@ -29,6 +29,7 @@ public final class Replica {
     private final Reconfiguration reconfiguration;
     private final Submissions submissions;
     private final Receipts receipts;
+    private final MajoritySync majoritySync;
     private final LeaderContact contact;
     private final RollbackEvidence rollbackEvidence;
     private final RandomGenerator random;
@@ -70,6 +71,7 @@ public final class Replica {
         reconfiguration = new Reconfiguration(termState, log, leader);
         submissions = new Submissions(termState, leader, settings);
         receipts = new Receipts(termState, log, leader);
+        majoritySync = new MajoritySync(termState, log, recoveryDoubt);
         rollbackEvidence = new RollbackEvidence(recoveryDoubt, follower, leader);
         this.random = random;
         isStoredAtOnce = source.isStoredAtOnce();
@@ -128,6 +130,10 @@ public final class Replica {
             contact.leads(log.membership(), log.committedIndex());
         }
         contact.applied(log.deliveredIndex());
+        if (majoritySync.isWaiting() && !acceptsChanges()) {
+            majoritySync.abandon();
+        }
+        majoritySync.advance(step);
         return step;
     }
 
@@ -199,6 +205,8 @@ public final class Replica {
             submissions.take(submitted.submissions(), step);
         } else if (input instanceof Input.AwaitApplied await) {
             receipts.await(await, steppedAtNanos);
+        } else if (input instanceof Input.SyncWanted) {
+            majoritySync.want(log.deliveredIndex());
         } else if (input instanceof Input.Stored stored) {
             stored(stored.stepCount(), step);
         } else if (input instanceof Input.Persisted persisted) {
@@ -249,6 +257,7 @@ public final class Replica {
         long now = nowNanos - suspendedNanos;
         long rest = leader.isActive() ? leader.restNanos(now) : termState.restNanos(now);
         rest = Math.min(rest, receipts.restNanos(nowNanos));
+        rest = Math.min(rest, majoritySync.restNanos(now));
         if (leader.isActive() && submissions.count() == 0) {
             return rest;
         }
@@ -306,6 +315,15 @@ public final class Replica {
         return lease.holdsAt(steppedAtNanos - contact.pausedNanos());
     }
 
+    /**
+     * The entry up to which a majority is known to have synced the journal. After {@link
+     * Input.SyncWanted} it reaches the applied entries, provided that this replica {@linkplain
+     * #acceptsChanges keeps its quorum}.
+     */
+    public long majoritySyncedIndex() {
+        return majoritySync.confirmedIndex();
+    }
+
     /** What the other members are to be sent once this replica has ended, and claims no quorum. */
     public Message.Stopped lastMessage() {
         return new Message.Stopped(termState.term(), recoveryDoubt.incarnation());
@@ -345,6 +363,10 @@ public final class Replica {
             receipts.relay(from, query, step);
         } else if (message instanceof Message.RelayReply reply) {
             receipts.confirm(reply.node(), reply.index());
+        } else if (message instanceof Message.SyncQuery query) {
+            majoritySync.asked(from, query, step);
+        } else if (message instanceof Message.SyncReply reply) {
+            majoritySync.replied(from, reply);
         } else if (message instanceof Message.Stopped stop) {
             leader.stopped(from, stop);
         } else if (!(message instanceof Message.Reminder)) { // only for RollbackEvidence

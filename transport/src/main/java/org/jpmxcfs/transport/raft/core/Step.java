@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.raft.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Refusal;
@@ -24,6 +25,7 @@ public final class Step {
     long truncateFrom; // 0 for nothing
     private final List<Entry> persist = new ArrayList<>();
     long ticket; // of the last of them; 0 if it is durable at once
+    OptionalLong storedTicket = OptionalLong.empty(); // of an earlier entry that is to be synced
     Message.SnapshotChunk chunk; // null for none
     final List<Outgoing> send = new ArrayList<>();
     final List<Delivery> deliver = new ArrayList<>();
@@ -87,8 +89,7 @@ public final class Step {
         default void stored() throws E {}
 
         /**
-         * Reports the ticket by {@link Input.Persisted} once everything appended is as durable as
-         * this node promises.
+         * Syncs everything that is stored, and then reports the ticket by {@link Input.Persisted}.
          */
         void persist(long ticket);
 
@@ -129,6 +130,9 @@ public final class Step {
 
     /** Carries out the effects that do not wait for the disk. */
     public <E extends Exception> void proceed(Storage<E> storage, World<E> world) throws E {
+        if (storedTicket.isPresent()) {
+            world.persist(storedTicket.getAsLong());
+        }
         // By index, since this is the hot path: no iterator for each list of each step.
         for (int i = 0; i < send.size(); i++) {
             world.send(send.get(i).to, send.get(i).message);

@@ -11,6 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.Journal;
@@ -48,6 +49,9 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     /** Longest wait of a caller once the node stops. A mount waits 5 s for its last answers. */
     private static final long STOPPING_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /** Longest wait for the disks of a majority. During backups, one sync can take 30 s. */
+    private static final long SYNC_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
     private static final long TRANSFER_SECONDS_MAX = 2;
     private static final String STALLED =
@@ -146,7 +150,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         return loop.execute(() -> task.accept(done)) && isDoneWithin(done, seconds);
     }
 
-    private static boolean isDoneWithin(CompletableFuture<Void> done, long seconds) {
+    private static boolean isDoneWithin(CompletableFuture<?> done, long seconds) {
         try {
             done.get(seconds, TimeUnit.SECONDS);
             return true;
@@ -162,15 +166,9 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     @Override
     public Outcome submit(Mutation mutation, Author by) {
-        if (closed) {
-            return Outcome.refused(Refusal.IO_ERROR);
-        }
-        Refusal why = loop.refusal();
-        if (why != null && suspension.isEmpty()) {
-            return Outcome.refused(why);
-        }
-        if (!acceptsChanges()) {
-            return Outcome.refused(Refusal.NO_QUORUM);
+        Optional<Refusal> refusal = refusal();
+        if (refusal.isPresent()) {
+            return Outcome.refused(refusal.get());
         }
         int target = targets.applyAsInt(mutation);
         Outcome outcome =
@@ -185,6 +183,18 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
             awaitApplied(mutation, target);
         }
         return outcome;
+    }
+
+    /** Why this node refuses a call at once; normally empty. */
+    private Optional<Refusal> refusal() {
+        if (closed) {
+            return Optional.of(Refusal.IO_ERROR);
+        }
+        Refusal why = loop.refusal();
+        if (why != null && suspension.isEmpty()) {
+            return Optional.of(why);
+        }
+        return acceptsChanges() ? Optional.empty() : Optional.of(Refusal.NO_QUORUM);
     }
 
     /**
@@ -214,11 +224,16 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     }
 
     Outcome submit(PendingCalls.Call call) {
+        return asCaller(() -> loop.submit(call, () -> reasonToGiveUp(call)));
+    }
+
+    /** Lets this thread wait for the cluster, unless too many others do. */
+    private Outcome asCaller(Supplier<Outcome> wait) {
         if (!callers.tryAcquire()) {
             return Outcome.refused(Refusal.BUSY);
         }
         try {
-            return loop.submit(call, () -> reasonToGiveUp(call));
+            return wait.get();
         } finally {
             callers.release();
         }
@@ -233,13 +248,40 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     }
 
     /**
-     * Waits until the applied entries are synced on this node's own disk; the journals of a
-     * majority have them already. Together this protects them against a power failure of all nodes
-     * at once: nodes that may have forgotten something then elect a leader only if all voters
-     * agree, and the most complete journal wins.
+     * Waits until a majority of the voters has synced the applied entries, so that any majority
+     * that continues after a power failure has them. It is refused as a mutation is, and times out
+     * when the quorum ends, or after five minutes.
+     *
+     * <p>Beside a member that cannot report its syncs, only this node's own disk is certain.
      */
     @Override
     public Outcome sync() {
+        Optional<Refusal> refusal = refusal();
+        if (refusal.isPresent()) {
+            return Outcome.refused(refusal.get());
+        }
+        Outcome outcome = asCaller(this::awaitMajoritySync);
+        return outcome.isDone() && loop.hasMemberWithoutSyncReports() ? syncOwnDisk() : outcome;
+    }
+
+    /** The replica ends the wait with its quorum, but its thread may hang. */
+    private Outcome awaitMajoritySync() {
+        CompletableFuture<Outcome> result = new CompletableFuture<>();
+        long startNanos = environment.nanoClock().getAsLong();
+        boolean isWaiting = loop.execute(() -> loop.awaitSynced(result));
+        while (isWaiting && !isDoneWithin(result, 1)) {
+            long waitedNanos = environment.nanoClock().getAsLong() - startNanos;
+            long limitNanos = quorum.isQuorate() ? SYNC_NANOS_MAX : config.submitNanos();
+            isWaiting =
+                    waitedNanos < (isStopping ? STOPPING_NANOS : limitNanos)
+                            && !Thread.currentThread().isInterrupted();
+        }
+        result.complete(Outcome.refused(Refusal.TIMED_OUT));
+        return result.join();
+    }
+
+    @Override
+    public Outcome syncOwnDisk() {
         try {
             journal.sync(loop.appliedIndex());
             return Outcome.done();

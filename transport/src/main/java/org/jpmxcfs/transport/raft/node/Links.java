@@ -20,4 +20,12 @@ public interface Links {
     void send(int to, Message message);
 
     void flush();
+
+    /**
+     * Whether the version of a member cannot answer a {@link Message.SyncQuery}. While such a
+     * member is connected, the links answer in its place, as if it had synced. Any thread.
+     */
+    default boolean hasMemberWithoutSyncReports() {
+        return false;
+    }
 }

@@ -71,6 +71,7 @@ final class ReplicaLoop {
     private final LastDayCounter elections;
     private final PendingCalls calls = new PendingCalls();
     private final Map<Long, CompletableFuture<Void>> receipts = new HashMap<>(); // by wait id
+    private final SyncWaits syncWaits = new SyncWaits();
 
     /**
      * The replies of peers in the present batch of inputs, which are processed in a single step.
@@ -274,6 +275,11 @@ final class ReplicaLoop {
         return elections.count();
     }
 
+    /** See {@link Links#hasMemberWithoutSyncReports}. */
+    boolean hasMemberWithoutSyncReports() {
+        return links.hasMemberWithoutSyncReports();
+    }
+
     long appliedIndex() {
         return appliedIndex;
     }
@@ -296,7 +302,16 @@ final class ReplicaLoop {
             breakDown(e);
         }
         publishQuorum();
+        answerSyncWaits();
         scheduleFinishBatch();
+    }
+
+    private void answerSyncWaits() {
+        if (acceptsChanges) {
+            syncWaits.confirm(replica.majoritySyncedIndex());
+        } else {
+            syncWaits.abandon();
+        }
     }
 
     private void written(List<Step> steps) {
@@ -344,6 +359,16 @@ final class ReplicaLoop {
         }
         receipts.put(++lastWaitId, done);
         step(new Input.AwaitApplied(lastWaitId, node));
+    }
+
+    /** Completes {@code result} once a majority has synced the applied entries, or quorum ends. */
+    void awaitSynced(CompletableFuture<Outcome> result) {
+        if (replica == null) {
+            result.complete(Outcome.refused(refusal == null ? Refusal.NO_QUORUM : refusal));
+            return;
+        }
+        syncWaits.add(replica.log().deliveredIndex(), result);
+        step(new Input.SyncWanted());
     }
 
     /** Releases the droppable entries ahead of the inputs that wait, and returns the new mark. */
@@ -698,6 +723,7 @@ final class ReplicaLoop {
         calls.refuseNew(refusal);
         receipts.values().forEach(done -> done.complete(null));
         receipts.clear();
+        syncWaits.abandon();
     }
 
     private Replica createReplica() throws IOException {

@@ -138,6 +138,23 @@ public sealed interface Message {
     record RelayReply(long term, int node, long index) implements Message {}
 
     /**
+     * Asks a voter to sync the journal of this term's leader up to an entry of this term. A
+     * receiver in another term ignores it; see {@code MajoritySync}.
+     *
+     * @param ofMajority whether the receiver is to find out when a majority has done that, for a
+     *     sender that may not reach the other voters
+     */
+    record SyncQuery(long term, long index, boolean ofMajority) implements Message {}
+
+    /**
+     * Answers {@link SyncQuery}.
+     *
+     * @param index the entry up to which the journal is synced, which may not be the wanted one yet
+     * @param ofMajority whether that holds for a majority of the voters, rather than for the sender
+     */
+    record SyncReply(long term, long index, boolean ofMajority) implements Message {}
+
+    /**
      * Tells a follower up to which entry it has acknowledged the journal of this term's leader,
      * after it has reported less. Not answered; see {@code RollbackEvidence}.
      */

@@ -48,6 +48,8 @@ public final class MessageCodec {
     private static final byte RELAY_REPLY = 15;
     private static final byte STOPPED = 16;
     private static final byte REMINDER = 17;
+    private static final byte SYNC_QUERY = 18;
+    private static final byte SYNC_REPLY = 19;
 
     private MessageCodec() {}
 
@@ -112,6 +114,10 @@ public final class MessageCodec {
             begin(STOPPED, m, out).putLong(m.incarnation());
         } else if (message instanceof Message.Reminder m) {
             begin(REMINDER, m, out).putLong(m.incarnation()).putLong(m.index());
+        } else if (message instanceof Message.SyncQuery m) {
+            putTruth(m.ofMajority(), begin(SYNC_QUERY, m, out).putLong(m.index()));
+        } else if (message instanceof Message.SyncReply m) {
+            putTruth(m.ofMajority(), begin(SYNC_REPLY, m, out).putLong(m.index()));
         } else {
             throw new IllegalArgumentException(
                     "internal error: cannot encode a Raft message of unknown type: " + message);
@@ -237,6 +243,8 @@ public final class MessageCodec {
             case RELAY_REPLY -> new Message.RelayReply(term, in.getInt(), number(in));
             case REMINDER -> new Message.Reminder(term, in.getLong(), number(in));
             case STOPPED -> new Message.Stopped(term, in.getLong());
+            case SYNC_QUERY -> new Message.SyncQuery(term, number(in), truth(in));
+            case SYNC_REPLY -> new Message.SyncReply(term, number(in), truth(in));
             default -> throw new MalformedException("message of unknown kind " + kind);
         };
     }

@@ -73,9 +73,7 @@ final class DrivenReplica
 
     /** As in the daemon, its writes wait for {@link #finishWrites}, and need no further sync. */
     static DrivenReplica withQueuedWrites(RaftSettings settings, List<Member> members) {
-        DrivenReplica node = new DrivenReplica(false, settings, Doubt.NONE, members, 1);
-        node.isDurableAtOnce = true;
-        return node;
+        return new DrivenReplica(false, settings, Doubt.NONE, members, 1);
     }
 
     private DrivenReplica(
@@ -85,6 +83,7 @@ final class DrivenReplica
             List<Member> members,
             long... terms) {
         this.isStoredAtOnce = isStoredAtOnce;
+        isDurableAtOnce = !isStoredAtOnce;
         ballot = new Ballot(terms.length == 0 ? 0 : terms[terms.length - 1], 0);
         ReplicaRecovery recovery =
                 new ReplicaRecovery(ballot, new SnapshotMetadata(0, 0, members), 0, 0, doubt);

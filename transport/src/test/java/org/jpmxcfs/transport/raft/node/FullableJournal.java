@@ -16,6 +16,7 @@ final class FullableJournal implements Journal {
     private final Journal journal;
     private volatile JournalException.Reason trouble; // null when there is none
     private volatile CompletableFuture<Void> answering = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> syncing = CompletableFuture.completedFuture(null);
     private volatile long syncCount;
     private volatile long obstructingIndex; // the disk is full while the journal has this entry
     private volatile Runnable spaceCheck = () -> {};
@@ -40,6 +41,12 @@ final class FullableJournal implements Journal {
     CompletableFuture<Void> hang() {
         answering = new CompletableFuture<>();
         return answering;
+    }
+
+    /** Only syncs wait until the returned future is completed. */
+    CompletableFuture<Void> hangSyncs() {
+        syncing = new CompletableFuture<>();
+        return syncing;
     }
 
     /** Syncs of entries that were asked for. */
@@ -98,6 +105,7 @@ final class FullableJournal implements Journal {
     @Override
     public void sync(long index) throws JournalException {
         syncCount++;
+        syncing.join();
         journal.sync(index);
     }
 

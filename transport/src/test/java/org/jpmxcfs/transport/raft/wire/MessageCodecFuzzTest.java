@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class MessageCodecFuzzTest {
     private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 20_000;
-    private static final int KINDS = 17;
+    private static final int KINDS = 19;
 
     private final RandomGenerator random = new SplittableRandom(SEED);
     private final RandomEntries entries = new RandomEntries(random);
@@ -141,6 +141,8 @@ class MessageCodecFuzzTest {
             case 13 -> new Message.RelayReply(term, random.nextInt(), number());
             case 14 -> new Message.Stopped(term, random.nextLong());
             case 15 -> new Message.Reminder(term, random.nextLong(), number());
+            case 16 -> new Message.SyncQuery(term, number(), truth());
+            case 17 -> new Message.SyncReply(term, number(), truth());
             default -> new Message.CampaignNow(term);
         };
     }

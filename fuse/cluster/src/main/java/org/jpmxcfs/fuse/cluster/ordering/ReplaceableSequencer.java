@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
@@ -105,12 +106,17 @@ public final class ReplaceableSequencer implements Sequencer {
     }
 
     private Outcome order(Mutation mutation, Author by) {
+        return callEngine(engine -> engine.submit(mutation, by));
+    }
+
+    /** Repeats the call on the next engine if the engine has ended meanwhile. */
+    private Outcome callEngine(Function<Sequencer, Outcome> call) {
         while (true) {
             while (holds()) {
                 LockSupport.parkNanos(this, LOOK_NANOS);
             }
             Sequencer used = current;
-            Outcome outcome = used.submit(mutation, by);
+            Outcome outcome = call.apply(used);
             boolean isOver =
                     outcome.isDone()
                             || !OF_ENDED_ENGINE.contains(outcome.refusal())
@@ -125,7 +131,12 @@ public final class ReplaceableSequencer implements Sequencer {
 
     @Override
     public Outcome sync() {
-        return current.sync();
+        return callEngine(Sequencer::sync);
+    }
+
+    @Override
+    public Outcome syncOwnDisk() {
+        return current.syncOwnDisk();
     }
 
     @Override

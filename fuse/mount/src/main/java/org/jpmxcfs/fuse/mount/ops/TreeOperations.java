@@ -517,7 +517,7 @@ public class TreeOperations {
     private Outcome order(Caller caller, Location at, Mutation mutation) {
         if (caller.hasChanged()) {
             beforeWait.run();
-            Outcome synced = sequencer.sync();
+            Outcome synced = sequencer.syncOwnDisk();
             return synced.isDone() && mutation instanceof Mutation.Write write
                     ? Outcome.written(write.data().length)
                     : synced;
