@@ -163,8 +163,12 @@ public final class DatabaseFingerprint {
     /** Records how far the open database has come: an older copy is known by that. */
     void recordReached(UUID journal, long appliedIndex) {
         try {
+            boolean isLowered = appliedIndex(journal) > appliedIndex;
             markReached(journal, appliedIndex); // first, as it needs no space
             write(openLine(journal, appliedIndex));
+            if (isLowered) { // after a power failure, the higher index would count as lost entries
+                DurableFiles.sync(file);
+            }
         } catch (IOException e) {
             LOG.debug("cannot record the journal position of the database in {}", file, e);
         }
