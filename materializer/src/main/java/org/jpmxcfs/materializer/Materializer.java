@@ -529,8 +529,8 @@ public final class Materializer implements AutoCloseable {
     // --- the whole state ------------------------------------------------------------------------
 
     /**
-     * Enables repair: when another program touches the database, or a part of it becomes corrupt,
-     * it is rebuilt from the base and the journal.
+     * Enables repair: when another program touches the database, or the database fails, it is
+     * rebuilt from the base and the journal.
      */
     public void enableRepair(Path base, InstantSource clock) {
         enableRepair(base, null, clock);
@@ -639,6 +639,9 @@ public final class Materializer implements AutoCloseable {
     public void close() throws IOException {
         synchronized (stateLock) {
             flushing.stop();
+            if (repair != null) {
+                repair.endPause(); // pmxcfs may need the file next
+            }
             SqliteStore store = store();
             try (store) {
                 flush();

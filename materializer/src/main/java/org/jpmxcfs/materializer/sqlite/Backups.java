@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.materializer.sqlite.DatabaseFiles.Shape;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
@@ -18,6 +21,9 @@ import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 public final class Backups {
     /** Ending of a database that is being rebuilt. No other process can open it. */
     public static final String SCRATCH = ".rebuilding";
+
+    /** Ending of the dated name of a database that has failed. */
+    private static final String DAMAGED = ".damaged";
 
     private static final int BACKUP_PAGE_BYTES = 4096;
     private static final String COPY_ROWS =
@@ -43,10 +49,22 @@ public final class Backups {
                     Reason.FAILED, target + " is the database itself; name another file");
         }
         Path unfinished = DatabaseFiles.beside(target, ".part");
+        Path copy = DatabaseFiles.beside(target, ".source");
+        // SQLite takes an interrupted transaction back only where it can write.
+        boolean needsCopy =
+                DatabaseFiles.hasRollbackJournal(database)
+                        && !(Files.isWritable(database)
+                                && Files.isWritable(database.toAbsolutePath().getParent()));
         try {
-            copyTree(database, unfinished, BACKUP_PAGE_BYTES);
+            if (needsCopy) {
+                DatabaseFiles.copy(database, copy);
+            }
+            copyTree(needsCopy ? copy : database, unfinished, BACKUP_PAGE_BYTES);
             DatabaseFiles.replace(unfinished, target);
         } finally {
+            if (needsCopy) {
+                DatabaseFiles.delete(copy);
+            }
             DatabaseFiles.delete(unfinished);
         }
     }
@@ -74,7 +92,7 @@ public final class Backups {
         Path copy = DatabaseFiles.beside(database, ".source");
         try {
             Path readable = source;
-            if (DatabaseFiles.hasLog(source)) {
+            if (DatabaseFiles.hasLog(source) || DatabaseFiles.hasRollbackJournal(source)) {
                 DatabaseFiles.copy(source, copy); // SQLite reads a log only where it can write
                 readable = copy;
             }
@@ -142,13 +160,47 @@ public final class Backups {
      */
     public static Optional<Path> exchange(Path finished, Path database, Instant now)
             throws StoreException {
+        return exchange(finished, database, DatedCopy.nameOf(database, now));
+    }
+
+    private static Optional<Path> exchange(Path finished, Path database, Path name)
+            throws StoreException {
         Optional<Path> kept = Optional.empty();
         if (Files.exists(database)) {
-            kept = Optional.of(DatedCopy.nameOf(database, now));
-            DatabaseFiles.link(database, kept.get());
+            kept = Optional.of(name);
+            DatabaseFiles.link(database, name);
         }
         DatabaseFiles.replace(finished, database);
         return kept;
+    }
+
+    /**
+     * Like {@link #exchange}, for a database that has failed. Of such files, only the first and the
+     * last two are kept, so that a fault which returns cannot fill the disk.
+     */
+    public static Optional<Path> exchangeDamaged(Path finished, Path database, Instant now)
+            throws StoreException {
+        List<Path> earlier = damagedCopies(database);
+        for (int i = 1; i < earlier.size() - 1; i++) {
+            DatabaseFiles.delete(earlier.get(i));
+        }
+        Path name = DatabaseFiles.beside(database, "." + DatedCopy.stamp(now) + DAMAGED);
+        return exchange(finished, database, DatedCopy.free(name));
+    }
+
+    private static List<Path> damagedCopies(Path database) throws StoreException {
+        String name =
+                Pattern.quote(database.getFileName() + ".")
+                        + "[-0-9T]+Z"
+                        + Pattern.quote(DAMAGED)
+                        + "(-\\d+)?";
+        try (Stream<Path> files = Files.list(database.toAbsolutePath().getParent())) {
+            return files.filter(file -> file.getFileName().toString().matches(name))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw StoreException.of(database, e);
+        }
     }
 
     /** Like {@link #exchange}, but the old database is not kept. */

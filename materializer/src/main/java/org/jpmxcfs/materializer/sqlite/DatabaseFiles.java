@@ -32,6 +32,9 @@ final class DatabaseFiles {
     /** Endings of the files beside a database, in the order in which they may go away. */
     private static final List<String> COMPANIONS = List.of("-shm", "-wal", "-journal");
 
+    /** Ending of the empty file that says that a write or a sync of the database has failed. */
+    private static final String FAILED = "-failed";
+
     private DatabaseFiles() {}
 
     /** The type of a file, by its first bytes. */
@@ -117,6 +120,27 @@ final class DatabaseFiles {
         return Files.exists(beside(file, "-journal"));
     }
 
+    static boolean hasFailed(Path file) {
+        return Files.exists(beside(file, FAILED));
+    }
+
+    /** Marks a database as failed until it is replaced, as far as the disk still allows. */
+    static void markFailed(Path file) {
+        try {
+            if (!hasFailed(file)) {
+                Files.createFile(
+                        beside(file, FAILED), PosixFilePermissions.asFileAttribute(PRIVATE));
+                DurableFiles.sync(file.toAbsolutePath().getParent());
+            }
+        } catch (IOException e) {
+            LOG.debug("{}: cannot mark this database as failed", file, e);
+        }
+    }
+
+    private static void unmark(Path file) throws StoreException {
+        run(file, () -> Files.deleteIfExists(beside(file, FAILED)));
+    }
+
     /**
      * Whether the log has bytes, all of which SQLite ignores: the log ends before its first frame,
      * or its header is damaged.
@@ -144,11 +168,19 @@ final class DatabaseFiles {
         return true;
     }
 
-    /** Copies a database and its log; it must not be in use. */
+    /** Copies a database with its log or rollback journal; it must not be in use. */
     static void copy(Path source, Path target) throws StoreException {
         copyAlone(source, target);
         if (hasLog(source)) {
             copyAlone(beside(source, "-wal"), beside(target, "-wal"));
+        }
+        copyRollbackJournal(source, target);
+    }
+
+    /** Without its rollback journal, the copy of a database would keep half of a transaction. */
+    static void copyRollbackJournal(Path source, Path target) throws StoreException {
+        if (hasRollbackJournal(source)) {
+            copyAlone(beside(source, "-journal"), beside(target, "-journal"));
         }
     }
 
@@ -239,12 +271,14 @@ final class DatabaseFiles {
                     DurableFiles.move(from, to);
                     return to;
                 });
+        unmark(from);
     }
 
     /** Deletes a database and the files beside it. */
     static void delete(Path file) throws StoreException {
         deleteLog(file);
         run(file, () -> Files.deleteIfExists(file));
+        unmark(file);
     }
 
     static void deleteLog(Path file) throws StoreException {
@@ -262,6 +296,7 @@ final class DatabaseFiles {
                     DurableFiles.move(finished, target);
                     return target;
                 });
+        unmark(target); // last, so that no crash leaves a failed file without its mark
     }
 
     static Path beside(Path file, String ending) {

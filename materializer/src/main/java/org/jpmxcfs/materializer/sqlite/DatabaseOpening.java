@@ -45,6 +45,7 @@ record DatabaseOpening(Path file) {
                     SqliteConnections.begin(connection);
                     prepareTables(connection);
                     SqliteConnections.commit(connection);
+                    Schema.tryWriting(connection);
                 });
         DatabaseFiles.makePrivate(file); // only now is it known to be ours
         return SqliteConnections.read(file, DatabasePosition::read);

@@ -75,10 +75,16 @@ public record DatabaseOrigin(Kind kind, DatabasePosition position) {
         }
         return switch (Schema.kind(connection)) {
             case EMPTY -> of(Kind.MISSING);
-            case FOREIGN -> of(Kind.FOREIGN);
+            case FOREIGN -> of(isOfThisFormat(connection) ? Kind.UNREADABLE : Kind.FOREIGN);
             case PMXCFS -> of(hasRoot(connection) ? Kind.PMXCFS : Kind.UNREADABLE);
             case OURS -> ofOurs(connection);
         };
+    }
+
+    /** Beside our tables, a {@code tree} with other columns is damaged, not another program's. */
+    private static boolean isOfThisFormat(Connection connection) throws SQLException {
+        return Schema.hasOwnTables(connection)
+                && DatabasePosition.format(connection) <= Schema.FORMAT;
     }
 
     private static DatabaseOrigin ofOurs(Connection connection) throws SQLException {
@@ -123,7 +129,7 @@ public record DatabaseOrigin(Kind kind, DatabasePosition position) {
     }
 
     /** Whether a content is stored as text, which neither we nor pmxcfs ever do. */
-    private static boolean hasText(Connection connection) throws SQLException {
+    static boolean hasText(Connection connection) throws SQLException {
         return !Schema.strings(
                         connection, "SELECT inode FROM tree WHERE typeof(data) = 'text' LIMIT 1")
                 .isEmpty();

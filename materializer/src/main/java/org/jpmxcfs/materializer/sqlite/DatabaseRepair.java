@@ -2,6 +2,8 @@ package org.jpmxcfs.materializer.sqlite;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.jpmxcfs.materializer.sqlite.ExternalWriteDetector.Touch;
@@ -9,18 +11,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds a corrupt or changed database from the base snapshot and the journal. Used by one store
+ * Rebuilds a failed or changed database from the base snapshot and the journal. Used by one store
  * at a time, under its monitor.
  */
 public final class DatabaseRepair {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseRepair.class);
     static final String REWRITTEN = ".healed";
 
+    // A rebuild writes much to a disk that may be failing, so the pause after it doubles each time.
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
+    private static final Duration PAUSE_RESET = Duration.ofMinutes(10);
+
     private final Source source;
     private final InstantSource clock;
     private volatile Runnable failureListener = () -> {};
     private volatile Owner owner = () -> {};
-    private long failedIndex = -1; // stored index at the last attempt that failed
+    private Instant attempted = Instant.EPOCH; // when the last attempt ended
+    private volatile Duration pause = Duration.ZERO;
+    private StoreException refusal; // of the last attempt; null if it has succeeded
     private volatile String last;
 
     @FunctionalInterface
@@ -103,29 +112,76 @@ public final class DatabaseRepair {
                                         .orElse("")));
     }
 
-    /** Tries to repair damage; after a failure, not again before another entry is stored. */
-    boolean attempt(String damage, long index, Exchange exchange) {
-        if (failedIndex == index) {
-            return false;
+    Instant now() {
+        return clock.instant();
+    }
+
+    /** Lets the next rebuild begin at once. Any thread. */
+    public void endPause() {
+        pause = Duration.ZERO;
+    }
+
+    /** Replaces a database that has failed. Throws why not, also during the pause. */
+    void attempt(StoreException fault, Exchange exchange) throws StoreException {
+        Duration rest = Duration.between(attempted, now()).abs(); // the clock may be set back
+        if (rest.compareTo(pause) < 0) {
+            throw refusal != null ? refusal : failedAgain(fault);
         }
         try {
             Optional<Path> kept = exchange.run();
+            refusal = null;
             report(
-                    "the database was rebuilt from the journal, since it was corrupt: %s%s"
+                    "the database was rebuilt from the journal, since it %s: %s%s"
                             .formatted(
-                                    damage.split("; ")[0], // without the remedy for the whole
-                                    kept.map(file -> ". The corrupt file is backed up as " + file)
+                                    fault.reason() == StoreException.Reason.DAMAGED
+                                            ? "was corrupt"
+                                            : "had failed",
+                                    fault.symptom(),
+                                    kept.map(file -> ". The old file is backed up as " + file)
                                             .orElse("")));
-            return true;
         } catch (StoreException e) {
-            failedIndex = index;
-            LOG.error(
-                    "the database is corrupt ({}) and cannot be rebuilt from the journal: {}",
-                    damage,
-                    e.getMessage());
-            failureListener.run();
-            return false;
+            refuse(fault, e);
+            throw refusal;
+        } finally {
+            attempted = now();
+            Duration doubled = pause.multipliedBy(2);
+            if (pause.isZero() || rest.compareTo(PAUSE_RESET) > 0) {
+                pause = PAUSE_MIN;
+            } else {
+                pause = doubled.compareTo(PAUSE_MAX) < 0 ? doubled : PAUSE_MAX;
+            }
         }
+    }
+
+    private void refuse(StoreException fault, StoreException cause) {
+        boolean mayPass = StoreException.mayPass(cause);
+        boolean isFirst = refusal == null;
+        refusal =
+                new StoreException(
+                        cause.reason(),
+                        "%s, and it cannot be rebuilt from the journal: %s"
+                                .formatted(
+                                        fault.symptom(),
+                                        mayPass
+                                                ? cause.getMessage()
+                                                : cause.symptom()
+                                                        + "; back up the files in the mount, and run 'jpmxcfs journal verify'"),
+                        cause);
+        if (isFirst) {
+            LOG.error(refusal.getMessage());
+        }
+        if (!mayPass || fault.reason() == StoreException.Reason.DAMAGED) {
+            failureListener.run();
+        }
+    }
+
+    /** The failure of a database that has just been rebuilt. */
+    static StoreException failedAgain(StoreException fault) {
+        return new StoreException(
+                StoreException.Reason.FAILED,
+                fault.symptom()
+                        + ", although the file was just rebuilt; check the disk with 'dmesg', and if it works, report this as a defect of jpmxcfs",
+                fault);
     }
 
     private void report(String line) {

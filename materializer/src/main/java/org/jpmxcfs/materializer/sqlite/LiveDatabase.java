@@ -75,6 +75,7 @@ public final class LiveDatabase {
         try {
             String before = generation(database, log);
             DatabaseFiles.copyAlone(database, target);
+            DatabaseFiles.copyRollbackJournal(database, target);
             if (log.isPresent()) {
                 try (InputStream in = Files.newInputStream(log.get())) {
                     Path copy = DatabaseFiles.beside(target, "-wal");

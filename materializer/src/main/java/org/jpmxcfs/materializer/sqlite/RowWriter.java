@@ -17,8 +17,8 @@ import org.jpmxcfs.materializer.tree.RequestLedger;
 import org.jpmxcfs.materializer.views.LogLine;
 
 /**
- * Writes changes in transactions, with prepared statements. After a failure it is closed, which
- * rolls back, and a new one is created. Owned by one thread at a time.
+ * Writes changes in transactions, with prepared statements. After a failure it commits nothing
+ * more. Owned by one thread at a time.
  */
 final class RowWriter implements AutoCloseable {
     private static final byte[] NOTHING = {};
@@ -75,11 +75,25 @@ final class RowWriter implements AutoCloseable {
         this.file = file;
         isCheckpointed = !DatabaseFiles.hasLog(file);
         connection = SqliteConnections.writer(file);
-        pageBytes = Schema.pragma(connection, "page_size");
-        for (String statement : IN_ORDER) {
-            statements.put(statement, connection.prepareStatement(statement));
+        try {
+            pageBytes = Schema.pragma(connection, "page_size");
+            for (String statement : IN_ORDER) {
+                statements.put(statement, connection.prepareStatement(statement));
+            }
+            dataVersion = Schema.pragma(connection, "data_version");
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
         }
-        dataVersion = Schema.pragma(connection, "data_version");
+    }
+
+    DatabasePosition position() throws SQLException {
+        return DatabasePosition.read(connection);
+    }
+
+    /** Ends the transaction that a failure has interrupted; throws if SQLite has done that. */
+    void rollBack() throws SQLException {
+        SqliteConnections.execute(connection, "ROLLBACK");
     }
 
     private void add(String sql, Object... values) throws SQLException {
@@ -189,7 +203,8 @@ final class RowWriter implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         try {
-            if (!WalSpaceCheck.mayChangeIndex(file)) {
+            // The checkpoint of a failed log would copy frames that the disk never got.
+            if (!WalSpaceCheck.mayChangeIndex(file) || DatabaseFiles.hasFailed(file)) {
                 // The last connection runs a checkpoint when it closes, unless it only reads.
                 try (Connection last = SqliteConnections.reader(file)) {
                     Schema.pragma(last, "data_version");

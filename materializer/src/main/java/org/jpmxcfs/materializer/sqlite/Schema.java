@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Set;
 import java.util.TreeSet;
+import org.sqlite.SQLiteErrorCode;
 
 /**
  * The tables of a database. {@code tree} is exactly that of pmxcfs (SPEC, "Tree and database").
@@ -66,15 +67,35 @@ final class Schema {
     }
 
     static Kind kind(Connection connection) throws SQLException {
-        Set<String> tables = strings(connection, "SELECT name FROM sqlite_master");
+        // SQLite ignores the case of names.
+        Set<String> tables = strings(connection, "SELECT lower(name) FROM sqlite_master");
         if (tables.isEmpty()) {
             return Kind.EMPTY;
         }
-        Set<String> columns = strings(connection, "SELECT name FROM pragma_table_info('tree')");
+        Set<String> columns =
+                strings(connection, "SELECT lower(name) FROM pragma_table_info('tree')");
         if (!columns.equals(TREE_COLUMNS)) {
             return Kind.FOREIGN;
         }
-        return tables.contains("jpmxcfs_state") ? Kind.OURS : Kind.PMXCFS;
+        return hasOwnTables(connection) ? Kind.OURS : Kind.PMXCFS;
+    }
+
+    static boolean hasOwnTables(Connection connection) throws SQLException {
+        return strings(connection, "SELECT lower(name) FROM sqlite_master")
+                .contains("jpmxcfs_state");
+    }
+
+    /**
+     * Throws unless the constraints of the tables accept the rows that are there. SQLite checks
+     * them only at a write, so this writes, and rolls back.
+     */
+    static void tryWriting(Connection connection) throws SQLException {
+        SqliteConnections.begin(connection);
+        SqliteConnections.execute(
+                connection, "REPLACE INTO tree SELECT * FROM tree WHERE inode = 0");
+        SqliteConnections.execute(
+                connection, "REPLACE INTO jpmxcfs_state SELECT * FROM jpmxcfs_state");
+        SqliteConnections.execute(connection, "ROLLBACK");
     }
 
     static void createTree(Connection connection, long rootVersion) throws SQLException {
@@ -156,6 +177,16 @@ final class Schema {
         Set<String> strings = new TreeSet<>();
         forEachRow(connection, query, row -> strings.add(String.valueOf(row.getString(1))));
         return strings;
+    }
+
+    /** A column that is {@code NOT NULL}, unless the file is damaged. */
+    static byte[] requiredBytes(ResultSet row, int column) throws SQLException {
+        byte[] bytes = row.getBytes(column);
+        if (bytes == null) {
+            throw new SQLException(
+                    "a row lacks a column", null, SQLiteErrorCode.SQLITE_CORRUPT.code);
+        }
+        return bytes;
     }
 
     @FunctionalInterface

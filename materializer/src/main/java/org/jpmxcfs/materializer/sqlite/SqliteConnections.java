@@ -26,6 +26,20 @@ final class SqliteConnections {
      */
     private static final int LOG_BYTES_KEPT = 8 << 20;
 
+    /** How SQLite opens a file. */
+    private enum Access {
+        FROZEN("?immutable=1"),
+        SHARED("?mode=ro"),
+        PRIVATE_INDEX("?mode=ro&readonly_shm=1"),
+        WRITING("?mode=rw");
+
+        private final String query;
+
+        Access(String query) {
+            this.query = query;
+        }
+    }
+
     private SqliteConnections() {}
 
     @FunctionalInterface
@@ -99,7 +113,7 @@ final class SqliteConnections {
 
     private static Connection openToWrite(Path file) throws SQLException {
         WalSpaceCheck.requireForOpening(file);
-        return open(file, SQLiteOpenMode.READWRITE, "");
+        return open(file, Access.WRITING);
     }
 
     /**
@@ -107,10 +121,14 @@ final class SqliteConnections {
      * #inspector}.
      */
     static Connection reader(Path file) throws SQLException {
+        return open(file, besideWriter(file));
+    }
+
+    private static Access besideWriter(Path file) throws SQLException {
         return Files.isWritable(file.toAbsolutePath().getParent())
                         && WalSpaceCheck.hasSpace(file, WalSpaceCheck.OPENING_BYTES)
-                ? open(file, SQLiteOpenMode.READONLY, "")
-                : inspector(file);
+                ? Access.SHARED
+                : withoutChange(file);
     }
 
     /**
@@ -120,20 +138,24 @@ final class SqliteConnections {
      * database until the inspector is closed.
      */
     static Connection inspector(Path file) throws SQLException {
+        return open(file, withoutChange(file));
+    }
+
+    private static Access withoutChange(Path file) throws SQLException {
         if (hasVoidLog(file)) {
-            return frozenReader(file);
+            return Access.FROZEN;
         }
         if (Files.exists(index(file))) {
-            return open(file, SQLiteOpenMode.READONLY, "?readonly_shm=1");
+            return Access.PRIVATE_INDEX;
         }
         WalSpaceCheck.requireForOpening(file);
-        return open(file, SQLiteOpenMode.READONLY, "");
+        return Access.SHARED;
     }
 
     /**
      * Whether SQLite ignores the log, and no process uses its index, as after a crash between the
-     * header and the first frame. The file alone is then the whole database, and must be read so:
-     * SQLite cannot read such a log with an index that it builds in memory.
+     * header and the first frame. The file must then be read alone, because SQLite cannot read such
+     * a log with an index that it builds in memory.
      */
     private static boolean hasVoidLog(Path file) {
         try {
@@ -148,32 +170,42 @@ final class SqliteConnections {
     }
 
     /**
-     * Opens a file that may be in use, for reading. Beside a rollback journal, the file may hold
-     * half of an interrupted transaction, which only a connection that may write takes back.
+     * Decides how any file, which may be in use, is read as of its last commit. Beside a rollback
+     * journal, the file may hold half of an interrupted transaction, which only a connection that
+     * may write takes back.
      */
-    static Connection anyReader(Path file) throws SQLException {
+    private static Access toRead(Path file) throws SQLException {
         if (DatabaseFiles.hasLog(file)) {
-            return reader(file);
+            return hasVoidLog(file) ? Access.FROZEN : besideWriter(file);
         }
-        return DatabaseFiles.hasRollbackJournal(file) ? openToWrite(file) : frozenReader(file);
+        return DatabaseFiles.hasRollbackJournal(file) ? Access.WRITING : Access.FROZEN;
+    }
+
+    /** Opens a file that may be in use, for reading. */
+    static Connection anyReader(Path file) throws SQLException {
+        return open(file, toRead(file));
     }
 
     /** Opens a file that no longer changes, without creating any file beside it. */
     static Connection frozenReader(Path file) throws SQLException {
-        return open(file, SQLiteOpenMode.READONLY, "?immutable=1");
+        return open(file, Access.FROZEN);
     }
 
-    private static Connection open(Path file, SQLiteOpenMode mode, String query)
-            throws SQLException {
+    private static Connection open(Path file, Access access) throws SQLException {
         // A rebuild often runs while the disk fills up, when a mapped index is unsafe (see
         // WalSpaceCheck). With unix-excl, a connection that may write keeps it in memory.
-        boolean isScratch = query.isEmpty() && file.toString().endsWith(Backups.SCRATCH);
+        boolean isScratch =
+                (access == Access.SHARED || access == Access.WRITING)
+                        && file.toString().endsWith(Backups.SCRATCH);
         SQLiteConfig config = new SQLiteConfig();
         config.resetOpenMode(SQLiteOpenMode.READWRITE);
         config.resetOpenMode(SQLiteOpenMode.CREATE);
-        config.setOpenMode(isScratch ? SQLiteOpenMode.READWRITE : mode);
+        config.setOpenMode(
+                isScratch || access == Access.WRITING
+                        ? SQLiteOpenMode.READWRITE
+                        : SQLiteOpenMode.READONLY);
         config.setBusyTimeout(BUSY_MILLIS_MAX);
-        String options = isScratch ? "?vfs=unix-excl" : query;
+        String options = isScratch ? "?vfs=unix-excl" : access.query;
         return config.createConnection("jdbc:sqlite:" + uri(file) + options);
     }
 
@@ -212,9 +244,8 @@ final class SqliteConnections {
      * The URI by which another connection reads a file that may be in use. No character of the path
      * has a special meaning to the driver in it.
      */
-    static String uriToRead(Path file) {
-        boolean needsLog = DatabaseFiles.hasLog(file) && !hasVoidLog(file);
-        return uri(file) + (needsLog ? "?mode=ro" : "?immutable=1");
+    static String uriToRead(Path file) throws SQLException {
+        return uri(file) + toRead(file).query;
     }
 
     private static String uri(Path file) {

@@ -2,7 +2,9 @@ package org.jpmxcfs.materializer.sqlite;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -22,6 +24,10 @@ import org.slf4j.LoggerFactory;
  * journal entry, whose index is committed in the same transaction. Only one process may write it.
  * Any thread may call any method; writes exclude each other, and {@link #read} waits for none of
  * them.
+ *
+ * <p>After a failed write or sync, the kernel may drop pages that the disk never got, and SQLite
+ * would continue with an older state. So once repairs are enabled, such a file is not written again
+ * but replaced. A mark beside the file tells the next process.
  */
 public final class SqliteStore implements ContentSource, AutoCloseable {
     /** Version of an unchanged tree, as in pmxcfs. */
@@ -41,6 +47,8 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private boolean awaitsSpace; // opened on a full disk: only read until a writer fits
     private boolean closed;
     private DatabaseRepair repair; // null if repairs are not enabled
+    private StoreException fault; // why the file must be replaced; null while it is trusted
+    private boolean isReplacement; // of a failed file, and without a checkpoint so far
     private volatile boolean isCheckpointed; // the database file alone is complete
     private volatile boolean isWriting;
     private volatile long writtenBytes;
@@ -52,6 +60,14 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         this.ownReader = new ContentReader(file, ContentReader.WAIT_MAX);
         this.contents = ownReader;
         this.writeDetector = new ExternalWriteDetector(file);
+        if (hasFailed(file)) {
+            fault = new StoreException(Reason.FAILED, file + ": an earlier write has failed");
+        }
+    }
+
+    /** Whether a write or a sync of this database has failed, so that it cannot be trusted. */
+    public static boolean hasFailed(Path file) {
+        return DatabaseFiles.hasFailed(file);
     }
 
     /**
@@ -97,7 +113,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             store.contents = store.frozen;
         }
         store.awaitsSpace = true;
-        store.isCheckpointed = isAlone;
+        store.isCheckpointed = isAlone && store.fault == null;
         store.writeDetector.replaced();
         return store;
     }
@@ -220,14 +236,67 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         }
         isWriting = true;
         try {
-            work.run();
-        } catch (SQLException e) {
-            closeWriter(); // it may hold half a batch: a new one starts clean
-            throw StoreException.of(file, e);
+            if (!needsRebuild()) {
+                try {
+                    attempt(work);
+                    return;
+                } catch (StoreException e) {
+                    if (!needsRebuild()) {
+                        throw e;
+                    }
+                }
+            }
+            rebuildAfter(fault);
+            attempt(work);
         } finally {
-            writeDetector.written();
             isWriting = false;
         }
+    }
+
+    private void attempt(Writing work) throws StoreException {
+        try {
+            work.run();
+        } catch (SQLException e) {
+            throw afterFailure(StoreException.of(file, e));
+        } catch (StoreException e) {
+            throw afterFailure(e);
+        } finally {
+            writeDetector.written();
+        }
+    }
+
+    /** Decides whether a failed write is retried in this file or a new one; returns its error. */
+    private StoreException afterFailure(StoreException failure) {
+        // Unless the disk has failed, a third file would fare as the second one.
+        boolean isRepeated = isReplacement && failure.mayBeOfFile();
+        if (failure.mayBeOfFile() && (!isRepeated || failure.isOfSystemCall())) {
+            distrust(failure);
+        }
+        if (!needsRebuild()) {
+            closeWriter(); // it may hold half a batch: a new one starts clean
+        } else if (writer != null) {
+            // It stays open, because reads need the index of the log as it is in memory.
+            try {
+                writer.rollBack();
+            } catch (SQLException e) {
+                LOG.debug("{}: there is no transaction to roll back", file, e);
+            }
+        }
+        return isRepeated ? DatabaseRepair.failedAgain(failure) : failure;
+    }
+
+    private void distrust(StoreException failure) {
+        fault = failure;
+        isCheckpointed = false;
+        DatabaseFiles.markFailed(file);
+    }
+
+    private boolean needsRebuild() {
+        return fault != null && isRepairable();
+    }
+
+    private boolean isRepairable() {
+        return repair != null && !closed && (frozen == null || awaitsSpace);
     }
 
     /**
@@ -247,6 +316,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                     if (isCheckpointed && !WalSpaceCheck.isDiskFull(file)) {
                         writer().commit(state); // records it, which OrphanedWal needs after a crash
                     }
+                    isReplacement = false;
                 });
     }
 
@@ -255,8 +325,20 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      * #checkpoint}, this needs no space.
      */
     public synchronized long sync() throws IOException {
-        if (DatabaseFiles.hasLog(file)) {
-            DurableFiles.sync(DatabaseFiles.beside(file, "-wal")); // SQLite holds no lock on it
+        try {
+            if (!needsRebuild() && DatabaseFiles.hasLog(file)) {
+                DurableFiles.sync(DatabaseFiles.beside(file, "-wal")); // SQLite holds no lock on it
+            }
+        } catch (ClosedByInterruptException | NoSuchFileException notOfTheDisk) {
+            throw notOfTheDisk;
+        } catch (IOException e) {
+            distrust(StoreException.of(file, e));
+            if (!needsRebuild()) {
+                throw fault;
+            }
+        }
+        if (needsRebuild()) {
+            rebuildAfter(fault);
         }
         return state.appliedIndex();
     }
@@ -276,7 +358,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         }
         try {
             writer();
-            exchange(copyOpenFile());
+            exchange(copyOpenFile(), false);
         } catch (SQLException e) {
             throw StoreException.of(file, e);
         } catch (IOException e) {
@@ -352,6 +434,10 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                 thaw();
                 writeDetector.replaced();
             }
+            // SQLite reads the log again, and silently ends it at a frame that the disk lacks.
+            if (writer.position().appliedIndex() < state.appliedIndex()) {
+                throw StoreException.damaged(file, "it has lost its last commits", null);
+            }
         }
         return writer;
     }
@@ -408,19 +494,25 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             }
             return;
         }
-        try (RowWriter last = writer()) {
-            writer = null;
-            last.emptyLog();
+        if (fault != null && repair != null) {
+            closeWriter();
+            return;
+        }
+        try {
+            writer().emptyLog();
+            writer.close();
         } catch (SQLException e) {
-            throw StoreException.of(file, e);
+            throw afterFailure(StoreException.of(file, e));
+        } finally {
+            closeWriter();
         }
     }
 
     // --- repair after a change by another program, or after damage -------------------------------
 
     /**
-     * Enables repairs: if another program changes the file, or the file is corrupt, the state is
-     * rebuilt up to the stored entry.
+     * Enables repairs: if another program changes the file, or the file fails, the state is rebuilt
+     * up to the stored entry.
      */
     public synchronized void repairWith(DatabaseRepair newRepair) {
         repair = newRepair;
@@ -431,12 +523,12 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      * name and rebuilds ours.
      */
     public synchronized void repairIfTouched() throws StoreException {
-        if (repair == null || closed || frozen != null && !awaitsSpace) {
+        if (!isRepairable()) {
             return;
         }
         Touch touch;
         try {
-            touch = writeDetector.look(writer);
+            touch = writeDetector.look(fault == null ? writer : null);
         } catch (SQLException e) {
             LOG.debug(
                     "{}: cannot check whether another program has changed this database; assuming that it was changed",
@@ -460,13 +552,77 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         if (!writeDetector.isInPlace()) {
             return repairDeleted() && contents != seen;
         }
-        boolean isDamage =
-                trouble.getCause() instanceof StoreException e && e.reason() == Reason.DAMAGED;
-        if (!isDamage) {
+        // Without an error of SQLite, the read has only waited too long for another one.
+        if (!(trouble.getCause() instanceof StoreException e)
+                || !e.mayBeOfFile()
+                || (e.reason() == Reason.FAILED && e.getCause() == null)) {
             return false;
         }
-        return repair.attempt(
-                trouble.getCause().getMessage(), state.appliedIndex(), () -> rebuildFile(true));
+        try {
+            rebuildAfter(e);
+            return true;
+        } catch (StoreException logged) {
+            return false;
+        }
+    }
+
+    /** Replaces the file, which has failed, by a new one with the same position. */
+    private void rebuildAfter(StoreException failure) throws StoreException {
+        Path rewritten = DatabaseFiles.beside(file, DatabaseRepair.REWRITTEN);
+        repair.attempt(
+                failure,
+                () -> {
+                    repair.requireOwner();
+                    try {
+                        rewriteFailed(rewritten);
+                        // A file that never held more than its predecessor is not worth keeping.
+                        Optional<Path> kept = exchange(rewritten, !isReplacement);
+                        isReplacement = true;
+                        return kept;
+                    } finally {
+                        DatabaseFiles.delete(rewritten);
+                    }
+                });
+    }
+
+    /** If the journal cannot give the stored state, an intact copy of the file will do. */
+    private void rewriteFailed(Path rewritten) throws StoreException {
+        if (!WalSpaceCheck.hasSpace(file, 2 * file.toFile().length())) {
+            throw new StoreException(
+                    Reason.FULL,
+                    "the disk lacks the %d KiB that a rebuild needs; free some space there"
+                            .formatted(2 * file.toFile().length() >> 10));
+        }
+        try {
+            repair.rewrite(file, state.appliedIndex());
+            requireState(DatabasePosition.of(rewritten).orElse(DatabasePosition.NONE));
+        } catch (IOException lost) {
+            if (StoreException.mayPass(lost)) {
+                throw StoreException.of(file, lost);
+            }
+            try {
+                Backups.copyWhole(file, rewritten);
+                requireState(DatabaseOrigin.requireIntact(rewritten).position());
+            } catch (StoreException e) {
+                throw StoreException.mayPass(e)
+                        ? e
+                        : new StoreException(Reason.DAMAGED, lost.getMessage(), lost);
+            }
+        }
+    }
+
+    private void requireState(DatabasePosition found) throws StoreException {
+        if (found.appliedIndex() != state.appliedIndex()
+                || found.treeVersion() != state.treeVersion()) {
+            throw new StoreException(
+                    Reason.MISMATCH,
+                    "the replay ends at entry %d with version %d, not at entry %d with version %d"
+                            .formatted(
+                                    found.appliedIndex(),
+                                    found.treeVersion(),
+                                    state.appliedIndex(),
+                                    state.treeVersion()));
+        }
     }
 
     private boolean repairDeleted() {
@@ -490,7 +646,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                     Files.exists(file)
                             ? Optional.of(repair.keep(file, isLogValid))
                             : Optional.empty();
-            exchange(rewritten);
+            exchange(rewritten, false);
             return kept;
         } catch (IOException e) {
             throw StoreException.of(file, e);
@@ -498,12 +654,19 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     }
 
     /** Meanwhile reads fail, and wait in {@link #repair} until they can be tried again. */
-    private void exchange(Path rewritten) throws StoreException {
+    private Optional<Path> exchange(Path rewritten, boolean keepsOld) throws StoreException {
         try {
             ownReader.close();
             closeWriter();
-            DatabaseFiles.replace(rewritten, file);
+            Optional<Path> kept = Optional.empty();
+            if (keepsOld) {
+                kept = Backups.exchangeDamaged(rewritten, file, repair.now());
+            } else {
+                DatabaseFiles.replace(rewritten, file);
+            }
+            fault = null;
             writeDetector.replaced();
+            return kept;
         } finally {
             renewReader();
         }

@@ -5,7 +5,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.regex.Pattern;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.sqlite.SQLiteErrorCode;
@@ -18,12 +17,6 @@ import org.sqlite.SQLiteException;
 public final class StoreException extends IOException {
     private static final long serialVersionUID = 1L;
     private static final int PRIMARY_CODE_MASK = 0xff;
-
-    /** SQLite has no checksums, and takes a damaged schema or header for another one. */
-    private static final Pattern OF_DAMAGED_SCHEMA =
-            Pattern.compile(
-                    "no such column|has no column|duplicate column name|has \\d+ columns but"
-                            + "|unknown function|ON CONFLICT|unsupported file format");
 
     public enum Reason {
         /** The disk is full; the last committed state is intact and a later try may succeed. */
@@ -78,6 +71,25 @@ public final class StoreException extends IOException {
         return reason;
     }
 
+    /**
+     * Whether a new file may work where this one has failed. It cannot on a full disk or beside a
+     * lock, and must not replace the file of another program, version or journal.
+     */
+    public boolean mayBeOfFile() {
+        return reason == Reason.DAMAGED || reason == Reason.FAILED || reason == Reason.CHANGED;
+    }
+
+    /** Whether SQLite reports that a system call has failed. */
+    boolean isOfSystemCall() {
+        return getCause() instanceof SQLException sql
+                && primaryCode(sql) == SQLiteErrorCode.SQLITE_IOERR;
+    }
+
+    /** What is wrong, without any remedy. */
+    public String symptom() {
+        return fault.split("; ", 2)[0];
+    }
+
     /** Whether a failure of a database, a journal or a file says nothing about what is stored. */
     public static boolean mayPass(IOException failure) {
         if (failure instanceof NoSuchFileException
@@ -120,17 +132,15 @@ public final class StoreException extends IOException {
                             Reason.BUSY,
                             file + " is locked by another process; stop that process first",
                             cause);
-            case SQLITE_CORRUPT -> damaged(file, detail(cause), cause);
+            // Our statements fit our schema, so one that SQLite rejects has met another schema.
+            case SQLITE_CORRUPT, SQLITE_ERROR, SQLITE_CONSTRAINT ->
+                    damaged(file, detail(cause), cause);
             case SQLITE_NOTADB -> notADatabase(file);
             case SQLITE_CANTOPEN, SQLITE_PERM, SQLITE_READONLY, SQLITE_AUTH ->
                     WalSpaceCheck.isDiskFull(file) ? full(file, cause) : unreadable(file, cause);
             case SQLITE_IOERR ->
                     mayLackSpace(cause) && WalSpaceCheck.isDiskFull(file)
                             ? full(file, cause)
-                            : unreadable(file, cause);
-            case SQLITE_ERROR ->
-                    OF_DAMAGED_SCHEMA.matcher(detail(cause)).find()
-                            ? damaged(file, detail(cause), cause)
                             : unreadable(file, cause);
             default -> unreadable(file, cause);
         };

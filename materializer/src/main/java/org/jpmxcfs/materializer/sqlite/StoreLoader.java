@@ -34,7 +34,10 @@ final class StoreLoader {
         Schema.forEachRow(
                 connection,
                 "SELECT origin, replies FROM jpmxcfs_requests ORDER BY origin",
-                row -> loader.ledger(new RequestLedger.Row((int) row.getLong(1), row.getBytes(2))));
+                row ->
+                        loader.ledger(
+                                new RequestLedger.Row(
+                                        (int) row.getLong(1), Schema.requiredBytes(row, 2))));
         return findings;
     }
 

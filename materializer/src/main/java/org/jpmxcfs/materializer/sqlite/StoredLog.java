@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer.sqlite;
 
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +45,14 @@ public final class StoredLog {
                                         row.getLong(3),
                                         row.getInt(4),
                                         row.getInt(5),
-                                        Names.ofBytes(row.getBytes(6)),
-                                        Names.ofBytes(row.getBytes(7)),
-                                        Names.ofBytes(row.getBytes(8)),
-                                        Names.ofBytes(row.getBytes(9)))));
+                                        text(row, 6),
+                                        text(row, 7),
+                                        text(row, 8),
+                                        text(row, 9))));
         return lines;
+    }
+
+    private static String text(ResultSet row, int column) throws SQLException {
+        return Names.ofBytes(Schema.requiredBytes(row, column));
     }
 }

@@ -3,6 +3,7 @@ package org.jpmxcfs.materializer.sqlite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,36 @@ class RollbackJournalTest {
         assertEquals(DatabaseOrigin.Kind.PMXCFS, DatabaseOrigin.of(interrupted).kind());
 
         assertEquals(-1, Files.mismatch(export, interrupted));
+    }
+
+    @Test
+    void shouldExportTheLastCommit() throws IOException {
+        Path target = directory.resolve("target.db");
+
+        Backups.exportTo(interrupted, target);
+
+        assertEquals(-1, Files.mismatch(export, target));
+    }
+
+    @Test
+    void shouldCopyTheLastCommit() throws IOException {
+        Path target = directory.resolve("target.db");
+
+        LiveDatabase.copy(interrupted, target);
+
+        assertEquals(-1, Files.mismatch(export, target));
+    }
+
+    @Test
+    void shouldImportTheLastCommitAndLeaveTheSourceAlone() throws IOException {
+        Path target = directory.resolve("target.db");
+        Path exportedAgain = directory.resolve("again.db");
+
+        Backups.importFrom(interrupted, target, false, Instant.EPOCH);
+
+        Backups.exportTo(target, exportedAgain);
+        assertEquals(-1, Files.mismatch(export, exportedAgain));
+        assertTrue(Files.exists(journalOf(interrupted)));
     }
 
     @Test

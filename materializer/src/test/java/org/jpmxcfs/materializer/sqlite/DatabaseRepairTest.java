@@ -1,0 +1,160 @@
+package org.jpmxcfs.materializer.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
+import org.jpmxcfs.materializer.tree.Changes;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The limits of the rule that a database which fails is rebuilt. */
+class DatabaseRepairTest {
+    private static final String FAILING =
+            "CREATE TRIGGER failing BEFORE INSERT ON tree WHEN new.name = 'second'"
+                    + " BEGIN SELECT RAISE(ABORT, 'unforeseen'); END";
+
+    @TempDir private Path directory;
+
+    private Path file;
+    private Path empty; // the state before the first entry
+    private Path sound; // the stored state, without the fault
+    private SqliteStore store;
+    private Changes second;
+    private DatabaseRepair.Source source;
+    private int rebuildCount;
+    private Instant now = Instant.parse("2027-01-01T00:00:00Z");
+
+    @BeforeEach
+    void openADatabaseThatFailsItsNextFlush() throws IOException {
+        file = directory.resolve("config.db");
+        empty = directory.resolve("empty.db");
+        sound = directory.resolve("sound.db");
+        try (SqliteStore first = SqliteStore.open(file)) {
+            Backups.copyWhole(file, empty);
+            first.flush(create(RecordedDatabase.load(first), "first"));
+            Backups.copyWhole(file, sound);
+        }
+        SqliteConnections.change(file, open -> SqliteConnections.execute(open, FAILING));
+        store = SqliteStore.open(file);
+        second = create(RecordedDatabase.load(store), "second");
+        source = (target, index) -> Backups.copyWhole(sound, target);
+        store.repairWith(
+                new DatabaseRepair(
+                        (target, index) -> {
+                            rebuildCount++;
+                            source.write(target, index);
+                        },
+                        () -> now));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        store.close();
+    }
+
+    @Test
+    void shouldBlameTheDiskAndPauseWhileTheNewFileFails() throws IOException {
+        // given
+        DatabaseRepair.Source working = source;
+        source =
+                (target, index) -> {
+                    throw new FileSystemException(target.toString(), null, "Input/output error");
+                };
+
+        // when
+        StoreException failure = assertThrows(StoreException.class, () -> store.flush(second));
+        source = working;
+        assertThrows(StoreException.class, store::checkpoint);
+        assertThrows(StoreException.class, store::sync);
+
+        // then
+        assertTrue(failure.getMessage().contains("Input/output error"), failure::getMessage);
+        assertEquals(1, rebuildCount);
+        assertTrue(SqliteStore.hasFailed(file));
+        now = now.plusSeconds(1);
+        store.flush(second);
+        assertEquals(2, DatabasePosition.indexOf(file));
+        assertFalse(SqliteStore.hasFailed(file));
+    }
+
+    @Test
+    void shouldRebuildOnlyOnceIfTheNewFileHasTheSameFault() {
+        // given
+        source = (target, index) -> Backups.copyWhole(file, target);
+
+        for (int i = 0; i < 3; i++) {
+            // when
+            StoreException failure = assertThrows(StoreException.class, () -> store.flush(second));
+            now = now.plusSeconds(3600);
+
+            // then
+            assertTrue(failure.getMessage().contains("just rebuilt"), failure::getMessage);
+            assertEquals(1, rebuildCount);
+        }
+    }
+
+    @Test
+    void shouldNotReplaceTheFileByAnEarlierState() throws IOException {
+        // given
+        source = (target, index) -> Backups.copyWhole(empty, target);
+
+        // when
+        assertThrows(StoreException.class, () -> store.flush(second));
+
+        // then
+        assertEquals(1, DatabasePosition.indexOf(file));
+    }
+
+    @Test
+    void shouldNotRebuildALockedFile() throws SQLException {
+        try (Connection other = SqliteConnections.writer(file)) {
+            // given
+            SqliteConnections.begin(other);
+
+            // when
+            StoreException failure = assertThrows(StoreException.class, () -> store.flush(second));
+
+            // then
+            assertEquals(Reason.BUSY, failure.reason());
+            assertEquals(0, rebuildCount);
+            assertFalse(SqliteStore.hasFailed(file));
+        }
+    }
+
+    @Test
+    void shouldTrustNoFileWhoseSyncHasFailed() throws IOException {
+        // given a log on which fsync fails
+        Path log = DatabaseFiles.beside(file, "-wal");
+        Files.delete(log);
+        Files.createSymbolicLink(log, Path.of("/dev/null"));
+
+        // when
+        long synced = store.sync();
+
+        // then
+        assertEquals(1, synced);
+        assertEquals(1, rebuildCount);
+    }
+
+    private static Changes create(Tree tree, String name) {
+        long index = tree.appliedIndex() + 1;
+        tree.apply(new Entry(index, 0, 0, 0, 0, new Mutation.Create(Location.of(name))));
+        return tree.drainChanges();
+    }
+}
