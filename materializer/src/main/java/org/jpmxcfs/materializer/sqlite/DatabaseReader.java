@@ -144,6 +144,26 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
         return tree;
     }
 
+    /** All rows as they are, also those that form no tree. Throws if one has an unknown type. */
+    public List<Attributes> rows() throws StoreException {
+        TreeLoader loader = new TreeLoader();
+        List<Finding> odd = query(open -> new StoreLoader(open, loader).loadTree());
+        if (!odd.isEmpty()) {
+            throw StoreException.damaged(file, odd.get(0).text(), null);
+        }
+        return loader.added();
+    }
+
+    /** Whether a content is stored as text, as only a manual edit leaves it. */
+    public boolean hasText() throws StoreException {
+        return query(DatabaseOrigin::hasText);
+    }
+
+    /** Index of an entry up to which a checkpoint is known to be complete; 0 if none is. */
+    public long checkpointedIndex() throws StoreException {
+        return query(DatabasePosition::checkpointedIndex);
+    }
+
     /**
      * The content of a file as last flushed; empty when it has none. Throws an {@link
      * UncheckedIOException} if it cannot be read, or is not what was written.

@@ -1,5 +1,6 @@
 package org.jpmxcfs.materializer.sqlite;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,6 +22,33 @@ public final class OrphanedWal {
         return DatabaseFiles.hasLog(database) && DatabaseFiles.shape(database) == Shape.DATABASE
                 ? compare(database)
                 : Optional.empty();
+    }
+
+    /** Whether the log has frames behind a damaged header, all of which SQLite ignores. */
+    public static boolean hasIgnoredFrames(Path database) throws IOException {
+        return DatabaseFiles.beside(database, "-wal").toFile().length() > WalHeader.BYTES
+                && DatabaseFiles.isLogIgnored(database);
+    }
+
+    /**
+     * Whether the log of a database of ours may have lost the frames of an interrupted checkpoint.
+     * It has not if it records a complete checkpoint, or still has commits that the file lacks.
+     */
+    public static boolean mayHaveLostFrames(Path database) throws IOException {
+        if (!DatabaseFiles.hasLog(database) || hasIgnoredFrames(database)) {
+            return true;
+        }
+        try (Connection both = SqliteConnections.inspector(database)) {
+            long index = DatabasePosition.read(both).appliedIndex();
+            if (DatabasePosition.checkpointedIndex(both) == index) {
+                return false;
+            }
+            try (Connection alone = SqliteConnections.frozenReader(database)) {
+                return DatabasePosition.read(alone).appliedIndex() >= index;
+            }
+        } catch (SQLException half) {
+            return true;
+        }
     }
 
     /** Deletes the log, so that the file counts alone. */

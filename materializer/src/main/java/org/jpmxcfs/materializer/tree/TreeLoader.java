@@ -44,6 +44,13 @@ public final class TreeLoader {
         return this;
     }
 
+    /** The nodes that were added, and the root, whether or not they form a tree. */
+    public List<Attributes> added() {
+        List<Attributes> all = new ArrayList<>(rows);
+        all.add(root);
+        return all;
+    }
+
     /** Adds a node other than the root. */
     public TreeLoader row(Attributes attributes) {
         rows.add(attributes);

@@ -171,6 +171,8 @@ public record DataDirectory(Path path) {
         return List.of(
                 path.resolve("config.db-shm"),
                 path.resolve("config.db-wal"),
+                path.resolve("config.db-journal"),
+                path.resolve("config.db-failed"),
                 database(),
                 fingerprint(),
                 reached(),

@@ -17,6 +17,7 @@ import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.OrphanedWal;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -188,7 +189,8 @@ public final class DatabaseFingerprint {
 
     /** Records the state of the closed database, if it was closed cleanly. */
     void recordClosed() throws IOException {
-        DatabasePosition position = hasLog() ? DatabasePosition.NONE : position();
+        boolean isClean = !hasLog() && !SqliteStore.hasFailed(database);
+        DatabasePosition position = isClean ? position() : DatabasePosition.NONE;
         if (position.journalId().isPresent()) {
             recordReached(position.journalId().get(), position.appliedIndex());
             try {

@@ -2,10 +2,8 @@ package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -15,16 +13,16 @@ import org.jpmxcfs.fuse.data.DatabaseFingerprint.Trace;
 import org.jpmxcfs.fuse.data.DatabaseVerdict.Continuation;
 import org.jpmxcfs.log.chronicle.JournalInventory;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
-import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.TornCheckpoint;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.OrphanedWal;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
-import org.jpmxcfs.materializer.tree.Attributes;
-import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,13 +90,15 @@ final class DatabaseSurvey {
                 : new DatabaseOrigin(Kind.UNREADABLE, DatabasePosition.NONE);
     }
 
-    DatabaseVerdict judge(Examination.Depth depth) throws IOException {
+    /** Decides about the database. {@code hasFailed} says that it could not be opened just now. */
+    DatabaseVerdict judge(Examination.Depth depth, boolean hasFailed) throws IOException {
         Trace trace = fingerprint.trace();
         checkRows(trace);
         DatabaseVerdict verdict = DatabaseVerdict.of(trace, found.kind(), continuation);
         if (verdict != DatabaseVerdict.USABLE) {
             return verdict;
         }
+        boolean isSuspect = hasFailed || SqliteStore.hasFailed(data.database());
         try {
             requireJournalOfDatabase();
             tryOpening(depth);
@@ -106,9 +106,14 @@ final class DatabaseSurvey {
             if (e.reason() == StoreException.Reason.DAMAGED) {
                 return DatabaseVerdict.DAMAGED;
             }
+            isSuspect = e.mayBeOfFile();
             obstacle =
                     (member.isPresent() ? e.withoutImport(DataReport.remedyOfMember(data)) : e)
                             .getMessage();
+        }
+        if (isSuspect && isReplaceable()) {
+            obstacle = "";
+            return DatabaseVerdict.DAMAGED;
         }
         // The entries that it lacks are gone, and a newer base or checkpoint stands for them.
         long index = found.position().appliedIndex();
@@ -120,6 +125,26 @@ final class DatabaseSurvey {
         return isOvertaken ? DatabaseVerdict.DAMAGED : verdict;
     }
 
+    /** Whether the database is this journal's, and a new file with all its entries was written. */
+    private boolean isReplaceable() throws IOException {
+        long index = found.position().appliedIndex();
+        if (found.kind() != Kind.OURS
+                || continuation != Continuation.NEXT
+                || index > survey.inventory().lastIndex()) {
+            return false;
+        }
+        long finalIndex = DataVerdict.finalIndex(survey.inventory(), member);
+        try {
+            return survey.rebuild(finalIndex).orElse(-1) >= Math.min(index, finalIndex);
+        } catch (IOException e) {
+            if (!StoreException.mayPass(e)) {
+                throw e;
+            }
+            LOG.warn("{} has failed, and so has a new file: {}", data.database(), e.getMessage());
+            return false;
+        }
+    }
+
     /** An import or a replay builds on the rows, so damage by the disk must be found first. */
     private void checkRows(Trace trace) throws IOException {
         boolean areRowsNeeded =
@@ -129,10 +154,7 @@ final class DatabaseSurvey {
                                         != DataVerdict.finalIndex(survey.inventory(), member));
         if (trace == Trace.UNTOUCHED && areRowsNeeded) {
             found = DatabaseOrigin.of(data.database());
-        } else if (trace == Trace.UNKNOWN
-                && found.kind() == Kind.EDITED
-                && continuation == Continuation.NEXT
-                && hasBadRowsOnly()) {
+        } else if (trace == Trace.UNKNOWN && continuation == Continuation.NEXT && isTorn()) {
             found = new DatabaseOrigin(Kind.BAD_ROWS, found.position());
         }
     }
@@ -145,7 +167,15 @@ final class DatabaseSurvey {
                         && survey.checkAfter(found.position().appliedIndex()).gaps().isEmpty();
         if (!isUsual && found.kind() != Kind.PMXCFS) {
             try (SqliteStore store = SqliteStore.open(data.database())) {
-                store.load(new TreeLoader());
+                TreeLoader loader = new TreeLoader();
+                store.load(loader);
+                loader.load(store, new LockTable(() -> 0), 0);
+            } catch (RuntimeException e) {
+                throw new StoreException(
+                        StoreException.Reason.FAILED,
+                        "%s cannot be loaded (%s); see 'jpmxcfs db check'"
+                                .formatted(data.database(), e),
+                        e);
             }
         }
     }
@@ -183,47 +213,36 @@ final class DatabaseSurvey {
         return isBackup ? OptionalLong.of(endOfBackup()) : OptionalLong.empty();
     }
 
-    /**
-     * Whether the rows differ from what the journal says only as a failing disk leaves them. It
-     * keeps the length of a content and fills it with other bytes, or brings back a page as it was
-     * before. An administrator writes text, adds rows and deletes them.
-     */
-    private boolean hasBadRowsOnly() {
-        try (DatabaseReader reader = DatabaseReader.openEdited(data.database())) {
-            List<String> leftOut = new ArrayList<>();
-            Tree present = reader.loadEdited(leftOut);
-            long index = found.position().appliedIndex();
-            return leftOut.isEmpty()
-                    && survey.readTree(data.base(), index, then -> hasBadRowsOnly(then, present));
+    /** Whether a crash or the disk has left rows that are not those of the stored position. */
+    private boolean isTorn() throws IOException {
+        Path database = data.database();
+        long index = found.position().appliedIndex();
+        long reached = found.position().journalId().map(fingerprint::reachedIndex).orElse(-1L);
+        boolean isInDoubt =
+                found.kind() == Kind.EDITED
+                        || (found.kind() == Kind.OURS
+                                && reached >= 0
+                                && OrphanedWal.mayHaveLostFrames(database));
+        if (!isInDoubt) {
+            return false;
+        }
+        try (DatabaseReader reader = DatabaseReader.openEdited(database)) {
+            long oldest = JournalBase.positionOf(data.base()).appliedIndex();
+            long complete =
+                    reached < 0
+                            ? index
+                            : Math.max(oldest, Math.max(reached, reader.checkpointedIndex()));
+            long last = survey.inventory().lastIndex();
+            boolean hasLostLog = OrphanedWal.hasIgnoredFrames(database);
+            return survey.readTree(
+                    data.base(),
+                    Math.min(index, complete),
+                    then -> new TornCheckpoint(reader, then).isDamage(found, last, hasLostLog));
         } catch (IOException | RuntimeException e) {
             LOG.debug(
-                    "{}: cannot check the rows of this database against the journal",
-                    data.database(),
-                    e);
+                    "{}: cannot check the rows of this database against the journal", database, e);
             return false;
         }
-    }
-
-    private static boolean hasBadRowsOnly(Tree written, Tree present) {
-        return written.nodeCount() == present.nodeCount()
-                && written.version() == present.version()
-                && written.entries().stream().allMatch(row -> isSameOrBad(row, written, present));
-    }
-
-    private static boolean isSameOrBad(Attributes row, Tree written, Tree present) {
-        Attributes found = present.get(row.inode());
-        if (found == null) {
-            return false;
-        }
-        if (found.version() < row.version()) {
-            return true;
-        }
-        if (!found.equals(row) || row.isDirectory()) {
-            return found.equals(row);
-        }
-        byte[] before = written.content(row.inode()).toBytes();
-        byte[] after = present.content(row.inode()).toBytes();
-        return Arrays.equals(before, after) || (Names.isText(before) && !Names.isText(after));
     }
 
     private Continuation continuation() throws IOException {

@@ -54,6 +54,8 @@ public final class Examination {
     // What the caller knows about the database, in place of what its files show.
     private Optional<DatabaseVerdict> imposed = Optional.empty();
 
+    private boolean hasFailed; // the database, when it was opened
+
     // As the last examination has found them.
     private Optional<RaftMember> member;
     private DatabaseOrigin found;
@@ -120,6 +122,7 @@ public final class Examination {
         Backups.discard(data.rebuilt()); // a start that was killed may have left it
         fingerprint.discardOrphanedWal();
         imposed = Optional.empty();
+        hasFailed = false;
         judge(marks, depth);
         return stored();
     }
@@ -139,11 +142,16 @@ public final class Examination {
         judge(marks, Depth.START);
     }
 
-    /** Examines the directory again after its database has turned out to be damaged. */
-    void repeatWithoutDatabase(Optional<MarkFile> marks) throws IOException {
+    /**
+     * Examines the directory again after its database has failed, and returns whether that file is
+     * given up. Unless it is known to be damaged, it is only given up for a complete new one.
+     */
+    boolean repeatAfterFailure(boolean isDamaged, Optional<MarkFile> marks) throws IOException {
         Backups.discard(data.rebuilt());
-        imposed = Optional.of(DatabaseVerdict.DAMAGED);
+        imposed = isDamaged ? Optional.of(DatabaseVerdict.DAMAGED) : Optional.empty();
+        hasFailed = true;
         judge(marks, Depth.START);
+        return verdict.facts().database() == DatabaseVerdict.DAMAGED;
     }
 
     private Stored stored() throws IOException {
@@ -220,7 +228,8 @@ public final class Examination {
 
     private DataFacts collect(Depth depth, DataFacts.Evidence evidence) throws IOException {
         DatabaseSurvey file = new DatabaseSurvey(data, found, survey, member);
-        DatabaseVerdict database = imposed.isPresent() ? imposed.get() : file.judge(depth);
+        DatabaseVerdict database =
+                imposed.isPresent() ? imposed.get() : file.judge(depth, hasFailed);
         found = file.origin();
         obstacle = file.obstacle();
         OptionalLong databaseIndex = file.index(database);
@@ -356,7 +365,7 @@ public final class Examination {
             return confIn(data.database());
         }
         Backups.copyWhole(data.database(), data.rebuilt());
-        return survey.readTree(data.rebuilt(), served, Conf::in);
+        return survey.readTree(data.rebuilt(), served, then -> Conf.in(then.tree()));
     }
 
     private static Conf confIn(Path database) throws IOException {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.DataFacts.RaftMember;
 import org.jpmxcfs.log.EntryRange;
@@ -28,7 +27,6 @@ import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.StoreException;
-import org.jpmxcfs.materializer.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,8 +127,13 @@ final class JournalSurvey {
         }
     }
 
-    /** Reads the tree as of an entry, which is replayed from a database. */
-    <T> T readTree(Path start, long index, Function<Tree, T> read) throws IOException {
+    @FunctionalInterface
+    interface Reading<T> {
+        T from(Replayer replayer) throws IOException;
+    }
+
+    /** Reads the tree as of an entry, which is replayed from a database, and the later ones. */
+    <T> T readTree(Path start, long index, Reading<T> read) throws IOException {
         try (Timeline past =
                         Timeline.open(
                                 entries(),
@@ -138,7 +141,7 @@ final class JournalSurvey {
                                 start,
                                 start.equals(data.base()) ? index() : null);
                 Replayer then = past.at(index, progress)) {
-            return read.apply(then.tree());
+            return read.from(then);
         }
     }
 

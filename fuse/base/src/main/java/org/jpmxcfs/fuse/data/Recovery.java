@@ -27,6 +27,7 @@ import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeDifference;
@@ -188,17 +189,29 @@ public final class Recovery {
         }
     }
 
+    /** If the database fails, a new one is written; the disk is blamed only if that fails, too. */
     private Opened openOrRebuild() throws IOException {
+        String symptom;
         try {
             return opening().openAt(data.database());
         } catch (StoreException e) {
-            if (e.reason() != StoreException.Reason.DAMAGED) {
+            boolean isDamaged = e.reason() == StoreException.Reason.DAMAGED;
+            if (!e.mayBeOfFile() || !examination.repeatAfterFailure(isDamaged, marks)) {
                 throw e;
             }
-            examination.repeatWithoutDatabase(marks);
-            prepareDatabase("The database was damaged: " + e.fault());
-            return opening().openAt(data.database());
+            // The start has seen that no program has changed the file, whatever it looks like now.
+            symptom =
+                    e.reason() == StoreException.Reason.CHANGED
+                            ? data.database() + " contradicts its own record of the tree's version"
+                            : e.symptom();
+        } catch (RuntimeException e) {
+            if (!examination.repeatAfterFailure(false, marks)) {
+                throw e;
+            }
+            symptom = data.database() + " cannot be loaded (" + e + ")";
         }
+        prepareDatabase("The database was damaged: " + symptom);
+        return opening().openAt(data.database());
     }
 
     /** Leaves a {@code config.db} with the verdict's tree, and a journal that continues it. */
@@ -296,6 +309,9 @@ public final class Recovery {
                 && examination.origin().position().appliedIndex()
                         > examination.verdict().journalEnd()) {
             return data.database() + " was newer than the damaged journal";
+        }
+        if (examination.origin().kind() == Kind.OURS && SqliteStore.hasFailed(data.database())) {
+            return data.database() + " could not be trusted, because a write to it had failed";
         }
         return data.database()
                 + switch (examination.origin().kind()) {
@@ -541,9 +557,11 @@ public final class Recovery {
 
     /** Replaces the database by the rebuilt one. Returns where the old one is, in a sentence. */
     private String exchange() throws IOException {
-        return Backups.exchange(rebuilt, data.database(), clock.instant())
-                .map(old -> " The old database is backed up as " + old + ".")
-                .orElse("");
+        Optional<Path> kept =
+                examination.verdict().facts().database() == DatabaseVerdict.DAMAGED
+                        ? Backups.exchangeDamaged(rebuilt, data.database(), clock.instant())
+                        : Backups.exchange(rebuilt, data.database(), clock.instant());
+        return kept.map(old -> " The old database is backed up as " + old + ".").orElse("");
     }
 
     /** Makes a member start as one that has just joined. */

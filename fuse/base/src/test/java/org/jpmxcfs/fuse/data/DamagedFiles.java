@@ -53,6 +53,16 @@ public final class DamagedFiles {
         return found;
     }
 
+    /** Copies a data directory with the times of its files, to the nanosecond. */
+    public static void copyDirectory(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Path copy = Files.copy(file, to.resolve(from.relativize(file)));
+                Files.setLastModifiedTime(copy, Files.getLastModifiedTime(file));
+            }
+        }
+    }
+
     public static void flip(Path file, long at) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(at);
