@@ -42,6 +42,12 @@ public interface Journal extends EntrySource, AutoCloseable {
      */
     void sync(long index) throws JournalException;
 
+    /**
+     * Throws if the journal could only be opened for reading, and has not become writable since.
+     * The exception {@linkplain JournalException#isTemporary is temporary}.
+     */
+    default void requireWritable() throws JournalException {}
+
     /** Index up to which all entries are known to be on stable storage. */
     long syncedIndex();
 

@@ -17,7 +17,12 @@ public final class JournalException extends IOException {
         /** Files that are not ours, or that a newer version wrote. */
         FOREIGN,
         /** The journal already has a writer; nothing was changed. */
-        IN_USE
+        IN_USE,
+        /**
+         * The journal takes no change or sync at present, as after a start on a failing disk.
+         * Nothing was written, and a later try may succeed.
+         */
+        UNAVAILABLE
     }
 
     private final Reason reason;
@@ -34,5 +39,10 @@ public final class JournalException extends IOException {
 
     public Reason reason() {
         return reason;
+    }
+
+    /** Whether the journal is unchanged, so that the same call may succeed later. */
+    public boolean isTemporary() {
+        return reason == Reason.FULL || reason == Reason.UNAVAILABLE;
     }
 }

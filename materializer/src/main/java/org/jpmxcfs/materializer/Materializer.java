@@ -206,13 +206,13 @@ public final class Materializer implements AutoCloseable {
         }
     }
 
-    /** Returns false when the disk is full: the node can still serve from memory. */
+    /** Returns false when the disk cannot be written: the node can still serve from memory. */
     private boolean flushInReplay() throws IOException {
         try {
             flush();
             return true;
-        } catch (StoreException e) {
-            if (e.reason() != StoreException.Reason.FULL) {
+        } catch (IOException e) {
+            if (!StoreException.mayPass(e)) {
                 throw e;
             }
             return false;

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
@@ -28,9 +29,12 @@ import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.chronicle.JournalDirectory.WriterLock;
 import org.jpmxcfs.log.chronicle.SegmentLifecycle.Beginning;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.DirtyPages;
 import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.log.util.Polling;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The journal on Chronicle Queue: numbered entries, and the ballot and commit index of Raft.
@@ -52,10 +56,14 @@ import org.jpmxcfs.log.util.Polling;
  *       {@link #syncedIndex} survive a power failure. Committed entries are never truncated.
  *   <li>A change that a full disk refuses has no effect, and can be repeated. After any other
  *       failure of the storage, all changes and syncs fail.
+ *   <li>A journal that can be read opens even if it cannot be written. It refuses changes until one
+ *       of its attempts to begin a segment succeeds; see {@link #requireWritable}.
  * </ul>
  */
 public final class ChronicleJournal implements Journal {
+    private static final Logger LOG = LoggerFactory.getLogger(ChronicleJournal.class);
     private static final Duration RESUMED_WITHIN = Duration.ofSeconds(5);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Making space may take two steps: the newest segment ends, and then it is deleted. */
     private static final int FULL_DISK_RETRIES = 2;
@@ -73,6 +81,8 @@ public final class ChronicleJournal implements Journal {
     private final GroupSync sync;
     private final SegmentStore segments;
     private final SegmentLifecycle lifecycle;
+    private final BackgroundTask retries =
+            new BackgroundTask("journal-retry", RETRY_NANOS, this::retryFirst, (reason, e) -> {});
     private volatile long appendingSinceNanos; // 0 while no record is being appended
     private volatile SegmentStart.Boot boot;
     private volatile long lastIndex;
@@ -129,7 +139,15 @@ public final class ChronicleJournal implements Journal {
      */
     public static ChronicleJournal resume(JournalConfig config, InstantSource clock)
             throws JournalException {
-        return open(config, clock, true);
+        try {
+            return open(config, clock, true);
+        } catch (JournalException e) {
+            if (e.reason() != Reason.FAILED
+                    || Files.notExists(config.directory().resolve(JournalDirectory.FAILED))) {
+                throw e;
+            }
+            return open(config, clock, false); // the sync of a resumed vote has failed
+        }
     }
 
     private static ChronicleJournal open(JournalConfig config, InstantSource clock, boolean resumes)
@@ -157,9 +175,6 @@ public final class ChronicleJournal implements Journal {
         }
         ChronicleJournal journal;
         try {
-            if (found.unfinished != null) {
-                Files.delete(found.unfinished);
-            }
             found.starts.update(directory, found.segments);
             journal = new ChronicleJournal(config, clock, lock, found);
         } catch (IOException e) {
@@ -194,6 +209,28 @@ public final class ChronicleJournal implements Journal {
             throw e;
         }
         sync.task.start();
+        if (lifecycle.obstacle().isPresent()) {
+            LOG.warn(lifecycle.obstacle().get().getMessage());
+            retries.startAfter(RETRY_NANOS);
+        }
+    }
+
+    /** Makes the journal writable although no change asks for that, and without making space. */
+    private long retryFirst() throws JournalException {
+        synchronized (writing) {
+            if (!isClosed && lifecycle.obstacle().isPresent()) {
+                beginSegment(lastIndex + 1, false);
+            }
+        }
+        return BackgroundTask.END;
+    }
+
+    @Override
+    public void requireWritable() throws JournalException {
+        Optional<JournalException> refusal = lifecycle.obstacle();
+        if (refusal.isPresent()) {
+            throw IoErrors.repeated(refusal.get());
+        }
     }
 
     /** Frees the space that a journal sets aside, if the disk has little. */
@@ -386,22 +423,31 @@ public final class ChronicleJournal implements Journal {
             checkedBytes = writer.allocatedBytes();
             spaceCheck.run();
         }
-        for (int retries = 0; ; retries++) {
+        for (int attempt = 0; ; attempt++) {
             try {
                 prepare();
                 return writer.append(encoder, count, lifecycle.positionLimit());
             } catch (JournalException e) {
-                if (e.reason() != Reason.FULL || isSuspended || retries == FULL_DISK_RETRIES) {
-                    throw e;
-                }
-                refusedBytes = encoder.applyAsInt(0);
-                spaceCheck.run();
-                refusedBytes = 0;
+                makeSpace(e, attempt, () -> encoder.applyAsInt(0));
             }
         }
     }
 
-    /** The size of the record that has found no space, and waits for the space check; else 0. */
+    /** Runs the space check for a refused record, or throws if no further attempt is due. */
+    private void makeSpace(JournalException refusal, int attempt, IntSupplier recordBytes)
+            throws JournalException {
+        if (refusal.reason() != Reason.FULL || isSuspended || attempt == FULL_DISK_RETRIES) {
+            throw refusal;
+        }
+        refusedBytes = recordBytes.getAsInt() + lifecycle.neededBytes();
+        spaceCheck.run();
+        refusedBytes = 0;
+    }
+
+    /**
+     * The free space that a refused record needs while it waits for the space check; else 0. After
+     * a disk error, that includes the copy of the newest segment.
+     */
     public long refusedBytes() {
         return refusedBytes;
     }
@@ -437,7 +483,8 @@ public final class ChronicleJournal implements Journal {
     }
 
     public SyncStatus syncStatus() {
-        return sync.status();
+        return sync.status(
+                writer.failure().or(() -> lifecycle.obstacle().map(JournalException::getMessage)));
     }
 
     /** For how long the disk has not finished the present sync of entries; 0 if none runs. */
@@ -476,12 +523,16 @@ public final class ChronicleJournal implements Journal {
         placeCheck.run();
         awaitFiles();
         Beginning beginning = beginningAt(firstIndex, isRestart);
+        boolean wasRefusing = lifecycle.obstacle().isPresent();
         lifecycle.begin(
                 beginning,
                 () -> {
                     lastIndex = firstIndex - 1;
                     committedIndex = beginning.committedIndex();
                 });
+        if (wasRefusing) {
+            LOG.info("the journal {} accepts changes again", config.directory());
+        }
         segmentListener.run();
     }
 
@@ -512,7 +563,14 @@ public final class ChronicleJournal implements Journal {
     private void changeSegment(long firstIndex, boolean isRestart) throws JournalException {
         synchronized (writing) {
             writer.requireUsable();
-            beginSegment(firstIndex, isRestart);
+            for (int attempt = 0; ; attempt++) {
+                try {
+                    beginSegment(firstIndex, isRestart);
+                    return;
+                } catch (JournalException e) {
+                    makeSpace(e, attempt, () -> RecordCodec.HEADER_BYTES);
+                }
+            }
         }
     }
 
@@ -711,6 +769,7 @@ public final class ChronicleJournal implements Journal {
      * under way. Call it shortly before {@link #leave}.
      */
     public void stopSyncing() {
+        retries.stopWithoutLimit();
         lifecycle.stopProbing();
         sync.stop();
     }
@@ -734,6 +793,7 @@ public final class ChronicleJournal implements Journal {
     /** Syncs, records that the journal was closed, and closes it. Open readers fail afterwards. */
     @Override
     public void close() throws JournalException {
+        retries.askToStop();
         synchronized (writing) {
             if (!isClosed) {
                 isClosed = true;

@@ -2,6 +2,7 @@ package org.jpmxcfs.log.chronicle;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -48,6 +49,8 @@ final class GroupSync {
     private volatile long lastSyncNanos; // how long the newest finished sync took
     private volatile long syncCount;
 
+    private volatile JournalException refusal; // of each sync; null while syncs may begin
+
     private volatile boolean isAsleep; // the next append must wake the thread
 
     GroupSync(JournalConfig config, SegmentWriter writer, LongSupplier lastIndex) {
@@ -71,7 +74,7 @@ final class GroupSync {
         return syncedIndex;
     }
 
-    SyncStatus status() {
+    SyncStatus status(Optional<String> failure) {
         long waitedNanos =
                 ageNanos(syncingSinceNanos == 0 ? unsyncedSinceNanos : syncingSinceNanos);
         return new SyncStatus(
@@ -80,7 +83,7 @@ final class GroupSync {
                 TimeUnit.NANOSECONDS.toMillis(longestWaitNanos),
                 syncCount,
                 writer.writtenBytes.sum(),
-                writer.failure());
+                failure);
     }
 
     long runningSyncMillis() {
@@ -124,6 +127,10 @@ final class GroupSync {
     }
 
     private void force() throws JournalException {
+        JournalException refused = refusal;
+        if (refused != null) {
+            throw IoErrors.repeated(refused);
+        }
         long beganNanos = System.nanoTime();
         syncingSinceNanos = unsyncedSinceNanos;
         unsyncedSinceNanos = 0;
@@ -150,9 +157,15 @@ final class GroupSync {
         return Math.max(lastSyncNanos, ageNanos(forcingSinceNanos)) < limit.toNanos();
     }
 
-    /** Notes that a new segment begins after {@code index}, with everything before it synced. */
-    void segmentBegun(long index) {
+    /** Notes that exactly the entries up to {@code index} are synced, and ends a refusal. */
+    void syncedUpTo(long index) {
         syncedIndex = index;
+        refusal = null;
+    }
+
+    /** Lets no further sync begin. Callers whose entries are not synced get this exception. */
+    void refuse(JournalException reason) {
+        refusal = reason;
     }
 
     /** Runs a step while no sync runs. */
@@ -198,7 +211,9 @@ final class GroupSync {
             try {
                 sync(last);
             } catch (JournalException noted) {
-                return BackgroundTask.END; // the failure is final
+                if (!noted.isTemporary()) {
+                    return BackgroundTask.END;
+                }
             }
             waitNanos = BackgroundTask.UNTIL_WOKEN;
         }

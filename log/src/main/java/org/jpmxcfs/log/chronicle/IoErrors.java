@@ -30,6 +30,27 @@ final class IoErrors {
         return SystemError.isDiskFull(e) ? full(directory, e) : failed(what, e);
     }
 
+    /** As {@link #notWritten}, for a write that the journal repeats by itself. */
+    static JournalException notYetWritten(String what, Path directory, Throwable cause) {
+        if (cause instanceof IOException e && SystemError.isDiskFull(e)) {
+            return full(directory, e);
+        }
+        return new JournalException(
+                Reason.UNAVAILABLE,
+                "%s: %s; changes are refused until a later attempt succeeds: %s"
+                        .formatted(
+                                what,
+                                cause instanceof IOException e ? FailureText.of(e) : cause,
+                                SystemError.remedyOfFileSystem(cause)
+                                        .orElse("check the disk (see 'dmesg')")),
+                cause);
+    }
+
+    /** A new exception for a failure that lasts, so that each caller has its own. */
+    static JournalException repeated(JournalException failure) {
+        return new JournalException(failure.reason(), failure.getMessage(), failure.getCause());
+    }
+
     static JournalException full(Path directory, IOException e) {
         return new JournalException(
                 Reason.FULL,

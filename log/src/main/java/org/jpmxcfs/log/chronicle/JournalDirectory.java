@@ -135,7 +135,9 @@ final class JournalDirectory {
             try {
                 Files.deleteIfExists(leftOver);
             } catch (IOException e) {
-                throw IoErrors.failed("cannot delete " + leftOver, e);
+                if (!SystemError.isDiskUnwritable(e)) { // otherwise the next start deletes it
+                    throw IoErrors.failed("cannot delete " + leftOver, e);
+                }
             }
         }
     }

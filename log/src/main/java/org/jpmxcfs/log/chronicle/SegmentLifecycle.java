@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -13,6 +14,7 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalException.Reason;
 import org.jpmxcfs.log.util.DiskProbe;
+import org.jpmxcfs.log.util.DiskSpace;
 
 /**
  * Ends, begins and resumes the segments of a {@link ChronicleJournal}.
@@ -21,7 +23,11 @@ import org.jpmxcfs.log.util.DiskProbe;
  * closing mark once it has ended. It is <em>open</em> while the {@link SegmentWriter} appends to
  * it. It ends at its size or age, on request, or when entries are truncated. The <em>found</em>
  * segment is the newest one of the previous writer: it is either resumed, and thus open again, or
- * closed before the next segment begins. On a full disk, no segment may be open.
+ * closed before the next segment begins.
+ *
+ * <p>If the disk is full, failing or read-only, this writer's first segment may not begin. The
+ * journal can then be read, {@link #obstacle} says why it cannot be changed, and {@link #begin} may
+ * be called again.
  *
  * <p>After a disk error, the found segment is replaced by a copy. The kernel keeps a page that it
  * could not write in its cache, but marks it clean: reads show records that the disk lacks, and no
@@ -51,6 +57,13 @@ final class SegmentLifecycle {
     /** When a resumed segment gives way to one of Chronicle's appender: well after the start. */
     private static final long RESUMED_MILLIS = 60_000;
 
+    /** What a copy of the found segment must leave free, for the next segment and the database. */
+    private static final long COPY_MARGIN_BYTES = 1 << 20;
+
+    // An attempt may write a whole segment, so the pause after a failed one doubles in this range.
+    private static final long PAUSE_MILLIS_MIN = 1_000;
+    private static final long PAUSE_MILLIS_MAX = 30_000;
+
     private final JournalConfig config;
     private final InstantSource clock;
     private final UUID journalId;
@@ -62,6 +75,13 @@ final class SegmentLifecycle {
     private final long foundBytes; // size of the found segment, with its closing mark
     private Path unclosed; // that segment while it is neither resumed nor closed; otherwise null
     private boolean mustCopyFound; // its writer has failed, and no copy has replaced it yet
+    private boolean isFoundSynced;
+    private final long foundLastIndex;
+    private Path unfinished; // a file after that segment, without entries; null for none
+    private volatile JournalException obstacle; // null unless the first segment could not begin
+    private volatile long neededBytes; // for the copy, if the last attempt has lacked them; else 0
+    private long pausedMillis; // when the last pause between two attempts began
+    private long pauseMillis; // its length; 0 before the first
     private volatile BooleanSupplier isDiskQuick = () -> true;
     private OptionalLong postponedMillis = OptionalLong.empty(); // since when a segment is due
     private long dueMillis = Long.MAX_VALUE; // when a resumed segment ends, if before its limits
@@ -95,6 +115,8 @@ final class SegmentLifecycle {
         this.foundBytes =
                 found.newest == null ? 0 : JournalDirectory.closedBytes(found.newest.offset());
         this.mustCopyFound = found.hasWriterFailed;
+        this.foundLastIndex = sync.syncedIndex();
+        this.unfinished = found.unfinished;
         if (found.newest != null && found.newest.end() != SegmentScan.End.CLOSED) {
             unclosed = table.newest().file();
         }
@@ -107,45 +129,89 @@ final class SegmentLifecycle {
 
     // --- the found segment ----------------------------------------------------------------------
 
-    /** Opens the found segment again. Returns false if the disk is too full even for that. */
+    /** Opens the found segment again. Returns false if the disk does not allow even that. */
     boolean resume(JournalScan found) throws JournalException {
         try {
             writer.resume(unclosed, found.newest.offset());
         } catch (IOException e) {
-            if (SystemError.isDiskFull(e)) {
-                return false;
-            }
-            throw writer.fail("continuing " + unclosed, e);
+            noteDiskError(e);
+            return false;
         }
         unclosed = null;
         dueMillis = writer.hasAppender() ? clock.millis() + RESUMED_MILLIS : Long.MAX_VALUE;
-        long lastIndex = found.records.lastIndex;
-        long syncedIndex = segments.segments().newest().start().firstIndex() - 1;
-        sync.segmentBegun(syncedIndex);
-        sync.appended(lastIndex, lastIndex - syncedIndex);
+        long syncedIndex = indexBeforeFound();
+        sync.syncedUpTo(syncedIndex);
+        sync.appended(foundLastIndex, foundLastIndex - syncedIndex);
         if (found.records.endsWithBallot()) {
             sync.syncRecords(); // the caller may give this vote, which must not be lost then
         }
         return true;
     }
 
-    /** Begins this writer's first segment, which continues the found one, if the disk has space. */
+    private long indexBeforeFound() {
+        return segments.segments().newest().start().firstIndex() - 1;
+    }
+
+    /**
+     * Begins this writer's first segment, which continues the found one, or notes the {@link
+     * #obstacle}. Without a found segment there is nothing to read, and a failure is thrown.
+     */
     void beginFirst(Beginning beginning) throws JournalException {
-        if (unclosed == null) {
-            syncFound(); // its writer may have been killed between the closing mark and its sync
-        }
         try {
             begin(beginning, () -> {});
         } catch (JournalException e) {
-            // On a full disk the node still serves reads. The first append begins the segment.
-            if (e.reason() != Reason.FULL || segments.segments().isEmpty()) {
+            if (!e.isTemporary() || segments.segments().isEmpty()) {
                 throw e;
             }
-            syncFound(); // without space for the mark
+            if (!isFoundSynced && (mustCopyFound || !trySyncFound())) {
+                sync.syncedUpTo(indexBeforeFound());
+                sync.refuse(e);
+            }
         }
     }
 
-    /** The entries of the last segment of the previous run count as synced. */
+    /** Why the first segment has not begun; empty if it has. Any thread may ask. */
+    Optional<JournalException> obstacle() {
+        return Optional.ofNullable(obstacle);
+    }
+
+    /** The free space for which the copy of the found segment waits; else 0. Any thread may ask. */
+    long neededBytes() {
+        return neededBytes;
+    }
+
+    /** Unlike closing the found segment, a sync needs neither space nor the right to write. */
+    private boolean trySyncFound() {
+        try {
+            syncFound();
+            return true;
+        } catch (JournalException e) {
+            return false;
+        }
+    }
+
+    /** Leaves the found segment closed, synced, and the last file of the journal. */
+    private void endFound() throws JournalException {
+        try {
+            if (unfinished != null) {
+                Files.deleteIfExists(unfinished);
+                unfinished = null;
+            }
+        } catch (IOException e) {
+            throw notYetWritten("cannot delete " + unfinished, e);
+        }
+        if (mustCopyFound) {
+            copyFound();
+        } else if (unclosed != null) {
+            closeFound();
+        } else if (!isFoundSynced) {
+            syncFound(); // its writer may have been killed between the closing mark and its sync
+        }
+        unclosed = null;
+        isFoundSynced = true;
+        sync.syncedUpTo(foundLastIndex);
+    }
+
     private void syncFound() throws JournalException {
         SegmentTable table = segments.segments();
         try {
@@ -153,27 +219,33 @@ final class SegmentLifecycle {
                 DurableFiles.sync(JournalDirectory.storedFile(table.newest().file()));
             }
         } catch (IOException e) {
-            throw notSynced("cannot prepare the journal " + config.directory(), e);
+            noteDiskError(e);
+            throw notYetWritten("cannot sync the journal " + config.directory(), e);
         }
     }
 
     /** Closes the last segment of the previous run. With copy-on-write, that needs space. */
     private void closeFound() throws JournalException {
         try {
-            if (unclosed != null && Files.exists(unclosed)) {
+            if (Files.exists(unclosed)) {
                 SegmentFile.close(unclosed, foundBytes - JournalDirectory.CLOSE_MARK_BYTES);
             }
-            unclosed = null;
         } catch (IOException e) {
-            throw notSynced("cannot close " + unclosed, e);
+            noteDiskError(e);
+            throw notYetWritten("cannot close " + unclosed, e);
         }
     }
 
-    private JournalException notSynced(String what, IOException cause) {
-        if (!SystemError.isDiskFull(cause)) {
+    /** A write that was refused beforehand has left no page that the disk lacks. */
+    private void noteDiskError(IOException cause) {
+        if (!SystemError.isDiskFull(cause) && !SystemError.EROFS.isReasonOf(cause)) {
+            mustCopyFound = true;
             JournalDirectory.markFailed(config.directory());
         }
-        return IoErrors.notWritten(what, config.directory(), cause);
+    }
+
+    private JournalException notYetWritten(String what, IOException cause) {
+        return IoErrors.notYetWritten(what, config.directory(), cause);
     }
 
     /**
@@ -181,20 +253,40 @@ final class SegmentLifecycle {
      */
     private void copyFound() throws JournalException {
         SegmentTable table = segments.segments();
+        boolean exists = !table.isEmpty() && Files.exists(table.newest().file());
+        if (exists && lacksSpaceForCopy()) {
+            throw noSpaceForCopy();
+        }
         try {
-            if (!table.isEmpty() && Files.exists(table.newest().file())) {
+            if (exists) {
                 replaceByCopy(table.newest());
             }
             Files.deleteIfExists(config.directory().resolve(JournalDirectory.FAILED));
         } catch (IOException e) {
-            throw IoErrors.notWritten(
+            if (SystemError.isDiskFull(e)) {
+                pause(); // the free space has not shown it, as with a quota of btrfs
+                throw noSpaceForCopy();
+            }
+            throw notYetWritten(
                     "cannot copy the newest segment of %s after a disk error"
                             .formatted(config.directory()),
-                    config.directory(),
                     e);
         }
         mustCopyFound = false;
-        unclosed = null;
+    }
+
+    /** A copy that does not fit would fill the disk, for other programs too. */
+    private boolean lacksSpaceForCopy() {
+        boolean isKnown = config.directory().toFile().getTotalSpace() > 0;
+        return isKnown && DiskSpace.freeBytes(config.directory()) < foundBytes + COPY_MARGIN_BYTES;
+    }
+
+    private JournalException noSpaceForCopy() {
+        neededBytes = foundBytes + COPY_MARGIN_BYTES;
+        return new JournalException(
+                Reason.FULL,
+                "the journal %s needs %d MiB of free space to copy its newest segment after a disk error; changes are refused until then: free that space on its disk"
+                        .formatted(config.directory(), ((neededBytes - 1) >> 20) + 1));
     }
 
     /** Writing in place would not do: the file system may count those blocks as never written. */
@@ -286,10 +378,33 @@ final class SegmentLifecycle {
      * @param begun runs once the segment is on stable storage, before any reader can see it
      */
     void begin(Beginning beginning, Runnable begun) throws JournalException {
-        if (mustCopyFound) {
-            copyFound();
+        if (writer.hasBegun()) {
+            beginNext(beginning, begun);
+            return;
         }
-        closeFound();
+        if (Math.abs(clock.millis() - pausedMillis) < pauseMillis) {
+            throw IoErrors.repeated(obstacle);
+        }
+        try {
+            neededBytes = 0;
+            endFound();
+            beginNext(beginning, begun);
+            obstacle = null;
+        } catch (JournalException e) {
+            obstacle = e;
+            if (e.reason() != Reason.FULL) {
+                pause();
+            }
+            throw e;
+        }
+    }
+
+    private void pause() {
+        pausedMillis = clock.millis();
+        pauseMillis = Math.min(Math.max(2 * pauseMillis, PAUSE_MILLIS_MIN), PAUSE_MILLIS_MAX);
+    }
+
+    private void beginNext(Beginning beginning, Runnable begun) throws JournalException {
         Segment segment = nextSegment(beginning);
         int length = codec.encodeStart(segment.start(), writer.frame);
         SegmentFile file = writer.create(segment.file(), length);
@@ -301,15 +416,19 @@ final class SegmentLifecycle {
                     try {
                         writer.begin(file, segment.cycle(), length);
                         Files.deleteIfExists(config.directory().resolve(JournalDirectory.REPAIRED));
-                    } catch (JournalException fullOrFailed) {
-                        isEndRequested = true; // it is still due
-                        throw fullOrFailed;
                     } catch (Exception | InternalError e) {
-                        throw writer.fail("beginning " + segment.file(), e);
+                        isEndRequested = writer.hasBegun(); // the open segment is still due
+                        if (!writer.hasBegun()) {
+                            unfinished = writer.file() == null ? null : segment.file();
+                            writer.discardFirst(file);
+                        }
+                        throw e instanceof JournalException fullOrFailed
+                                ? fullOrFailed
+                                : writer.fail("beginning " + segment.file(), e);
                     }
                     begun.run();
                     segments.add(segment);
-                    sync.segmentBegun(beginning.firstIndex() - 1);
+                    sync.syncedUpTo(beginning.firstIndex() - 1);
                     return null;
                 });
     }

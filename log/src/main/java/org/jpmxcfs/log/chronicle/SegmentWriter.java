@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * there is no such space, and records are {@linkplain org.jpmxcfs.log.chronicle.plain written by
  * system calls}.
  *
+ * <p>Only a failure before the first segment has begun is not final, because no record depends on
+ * what was written until then. {@link #discardFirst} prepares the next attempt.
+ *
  * <p>A store into a mapped page can wait for a busy disk, and then stops all threads at the next
  * safepoint. So once the disk is busy, the rest of that segment is written by system calls, too.
  * Faulting the page in by {@code MADV_POPULATE_WRITE} would be worse: that call holds the lock of
@@ -82,6 +85,7 @@ final class SegmentWriter {
     private long allocatedBytes; // for all segments since the journal was opened
     private volatile SegmentFile file; // null while no segment is open
     private volatile String failure; // null while there is none
+    private volatile boolean hasBegun; // a segment has been begun or resumed
     private volatile boolean isClosed;
 
     // Read by a sync after the index of the last entry, which is written after it.
@@ -131,6 +135,10 @@ final class SegmentWriter {
 
     /** Records a failure, also for the next writer, and returns the exception to throw. */
     JournalException fail(String doing, Throwable cause) {
+        if (!hasBegun) {
+            return IoErrors.notYetWritten(
+                    "the journal %s failed while %s".formatted(directory, doing), directory, cause);
+        }
         String reason = cause instanceof IOException e ? FailureText.of(e) : cause.toString();
         synchronized (this) {
             if (failure == null) {
@@ -376,6 +384,7 @@ final class SegmentWriter {
         file = SegmentFile.resume(path, end, isPlain);
         position = end;
         usesCalls = true;
+        hasBegun = true;
     }
 
     /** Whether Chronicle's appender writes the segments that begin on this file system. */
@@ -385,15 +394,19 @@ final class SegmentWriter {
 
     /** Creates the next segment for the frame as its first record; it begins later. */
     SegmentFile create(Path path, int length) throws JournalException {
-        JournalDirectory.createDirectory(queueDirectory); // it may have been deleted
         Path unpublished = queueDirectory.resolve(path.getFileName());
         try {
+            JournalDirectory.createDirectory(queueDirectory); // it may have been deleted
             if (isPlain ? file == null : queue == null) {
                 openQueue();
             }
             return isPlain
                     ? SegmentFile.createPlain(unpublished, frame, length)
                     : SegmentFile.create(unpublished, length + 2 * SLACK_BYTES + RESERVE_BYTES);
+        } catch (JournalException e) {
+            throw !hasBegun && e.getCause() instanceof IOException cause
+                    ? refusal("creating " + queueDirectory, cause)
+                    : e;
         } catch (IOException e) {
             throw refusal("creating " + path, e);
         } catch (Exception | InternalError e) {
@@ -453,6 +466,28 @@ final class SegmentWriter {
         allocated(next.allocatedTo());
         reserve.fill();
         pages.synced(position, 0);
+        hasBegun = true;
+    }
+
+    /** Whether a segment has been begun or resumed. Any thread may ask. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Forgets a first segment that could not begin. The caller deletes its name, if it has one. */
+    void discardFirst(SegmentFile first) {
+        file = null;
+        position = 0;
+        try {
+            try {
+                closeQueue();
+            } finally {
+                queue = null;
+                first.discard();
+            }
+        } catch (Exception | InternalError e) {
+            LOG.debug("cannot discard the unfinished segment of {}", directory, e);
+        }
     }
 
     private JournalException abandon(SegmentFile next, IOException cause) {

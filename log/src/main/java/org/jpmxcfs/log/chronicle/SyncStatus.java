@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param longestWaitMillis the longest that an entry has waited since the start, but for those that
  *     may wait longer
  * @param writtenBytes what the journal has put on the disk since the start, in whole pages
+ * @param failure why changes are refused: the disk has failed, or no segment could begin yet
  */
 public record SyncStatus(
         long syncedIndex,

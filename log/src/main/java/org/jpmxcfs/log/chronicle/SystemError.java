@@ -19,6 +19,7 @@ import net.openhft.posix.PosixAPI;
 public enum SystemError {
     EIO(5),
     ENOSPC(28),
+    EROFS(30),
     ECONNABORTED(103),
     ENOTCONN(107),
     EDQUOT(122),
@@ -105,6 +106,11 @@ public enum SystemError {
      * rights.
      */
     public static boolean isDiskFailing(Path file) {
+        return tryWrite(file).filter(EIO::isReasonOf).isPresent();
+    }
+
+    /** Writes and syncs a new file beside this one, and returns why that has failed. */
+    public static Optional<IOException> tryWrite(Path file) {
         Path trial = file.resolveSibling(".trial-" + UUID.randomUUID());
         try (FileChannel channel =
                 JournalDirectory.open(
@@ -114,10 +120,15 @@ public enum SystemError {
                         StandardOpenOption.DELETE_ON_CLOSE)) {
             channel.write(ByteBuffer.allocate(1));
             channel.force(false);
-            return false;
+            return Optional.empty();
         } catch (IOException e) {
-            return EIO.isReasonOf(e);
+            return Optional.of(e);
         }
+    }
+
+    /** Whether a file system is full, read-only or failing. It may still be read then. */
+    public static boolean isDiskUnwritable(Throwable failure) {
+        return isDiskFull(failure) || EROFS.isReasonOf(failure) || EIO.isReasonOf(failure);
     }
 
     /** Throws a failure again, unless its reason is a full disk. */

@@ -24,6 +24,7 @@ public final class Flock implements AutoCloseable {
     private static final int LOCK_EX_NONBLOCKING = 2 | 4;
     private static final int LOCK_UN = 8;
     private static final int EWOULDBLOCK = 11;
+    private static final int EROFS = 30;
 
     /** The functions of the C library; public for jnr-ffi. */
     public interface Calls {
@@ -49,10 +50,13 @@ public final class Flock implements AutoCloseable {
     public static Optional<Flock> tryTake(Path path) throws IOException {
         int access = Files.isDirectory(path) ? O_RDONLY : O_RDWR; // NFS needs a writer
         int descriptor = CALLS.open(path.toString(), access | O_CLOEXEC);
+        if (descriptor < 0 && lastError() == EROFS) {
+            descriptor = CALLS.open(path.toString(), O_RDONLY | O_CLOEXEC);
+        }
         if (descriptor >= 0 && CALLS.flock(descriptor, LOCK_EX_NONBLOCKING) == 0) {
             return Optional.of(new Flock(descriptor));
         }
-        int error = jnr.ffi.Runtime.getRuntime(CALLS).getLastError();
+        int error = lastError();
         if (descriptor >= 0) {
             CALLS.close(descriptor);
         }
@@ -60,6 +64,10 @@ public final class Flock implements AutoCloseable {
             throw new IOException(path + " cannot be locked: " + CALLS.strerror(error));
         }
         return Optional.empty();
+    }
+
+    private static int lastError() {
+        return jnr.ffi.Runtime.getRuntime(CALLS).getLastError();
     }
 
     /**
@@ -72,7 +80,7 @@ public final class Flock implements AutoCloseable {
         } catch (FileAlreadyExistsException e) {
             // It remains after its holder has ended.
         }
-        file.getFileSystem().provider().checkAccess(file, AccessMode.WRITE); // says why it fails
+        file.getFileSystem().provider().checkAccess(file, AccessMode.READ); // says why it fails
         return tryTake(file);
     }
 

@@ -8,15 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.JournalException.Reason;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,7 +80,7 @@ class DiskErrorTest {
         JournalConfig config = config("killed");
         FileIdentity failed = FileIdentity.of(oldest(config));
         Path obstacle = obstruct(config, JournalDirectory.COPYING);
-        assertThrows(JournalException.class, () -> ChronicleJournal.resume(config, clock));
+        ChronicleJournal.resume(config, clock).close();
         assertTrue(failed.isInPlace());
         FileTree.delete(obstacle);
 
@@ -85,6 +90,70 @@ class DiskErrorTest {
             assertFalse(failed.isInPlace());
             assertEquals(entries, Samples.readAll(journal.reader(1)));
         }
+    }
+
+    @Test
+    void shouldServeReadsAndVouchForNothingWhileTheCopyFails() throws IOException {
+        JournalConfig config = config("killed");
+        obstruct(config, JournalDirectory.COPYING);
+
+        try (ChronicleJournal journal = ChronicleJournal.resume(config, clock)) {
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+            assertTrue(journal.syncStatus().failure().orElseThrow().contains("cannot copy"));
+            assertUnavailable(journal::requireWritable);
+            assertUnavailable(() -> Samples.append(journal, 1));
+            assertUnavailable(() -> journal.saveBallot(new Ballot(2, 1)));
+            assertUnavailable(() -> journal.sync(20));
+            assertEquals(0, journal.syncedIndex());
+        }
+    }
+
+    @Test
+    void shouldRepeatAFailedCopyAfterAPauseAndUnasked() throws IOException {
+        // given
+        JournalConfig config = config("killed");
+        Path obstacle = obstruct(config, JournalDirectory.COPYING);
+        try (ChronicleJournal journal = ChronicleJournal.resume(config, clock)) {
+            FileTree.delete(obstacle);
+            assertUnavailable(() -> Samples.append(journal, 1));
+
+            // when
+            clock.advance(1_000);
+
+            // then
+            assertTrue(
+                    Polling.await(
+                            Duration.ofMinutes(1), () -> journal.syncStatus().failure().isEmpty()));
+            assertEquals(20, journal.syncedIndex());
+            entries.addAll(Samples.append(journal, 5));
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldBeginItsFirstSegmentAgainAfterAFailure() throws IOException {
+        // given
+        JournalConfig config = config("stopped");
+        ChronicleJournal.open(config, clock).close();
+        Path obstacle = obstruct(config, "undeletable");
+
+        try (ChronicleJournal journal = ChronicleJournal.open(config, clock)) {
+            assertUnavailable(() -> Samples.append(journal, 1));
+            journal.sync(20);
+
+            // when
+            FileTree.delete(obstacle);
+            clock.advance(1_000);
+
+            // then
+            entries.addAll(Samples.append(journal, 5));
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+        assertEquals(Optional.empty(), ChronicleJournal.summarize(config).damage());
+    }
+
+    private static void assertUnavailable(Executable call) {
+        assertEquals(Reason.UNAVAILABLE, assertThrows(JournalException.class, call).reason());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -96,6 +97,58 @@ class FullDiskTest {
             Files.delete(disk.resolve("ballast"));
             entries.addAll(Samples.append(journal, 3));
             assertFalse(failed.isInPlace());
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldNameTheSpaceForACopyAndWriteNoneOfItUntilItFits() throws Exception {
+        // given
+        Path directory;
+        try (ChronicleJournal journal = open()) {
+            directory = journal.config().directory();
+            Samples.appendWholeFiles(journal, 7);
+        }
+        JournalDirectory.markFailed(directory);
+        Path queue = directory.resolve(JournalDirectory.QUEUE);
+        Files.setLastModifiedTime(queue, FileTime.fromMillis(0));
+        long segmentBytes = Files.size(JournalDirectory.list(directory).get(0));
+        List<Long> needs = new ArrayList<>();
+
+        try (ChronicleJournal journal = open()) {
+            journal.setSpaceCheck(() -> needs.add(journal.refusedBytes()));
+
+            // when
+            assertFull(() -> Samples.append(journal, 1));
+            assertFull(() -> journal.truncateFrom(7));
+
+            // then
+            String reason = journal.syncStatus().failure().orElseThrow();
+            assertTrue(reason.contains("needs 9 MiB of free space to copy"), reason);
+            assertEquals(4, needs.stream().filter(bytes -> bytes > segmentBytes).count());
+            assertEquals(0, Files.getLastModifiedTime(queue).toMillis(), "no copy was begun");
+        }
+    }
+
+    @Test
+    void shouldOpenOnAReadOnlyDiskAndAppendOnceItIsWritable() throws Exception {
+        // given
+        List<Entry> entries;
+        try (ChronicleJournal journal = open()) {
+            entries = Samples.append(journal, 10);
+        }
+        assertTrue(run("mount", "-o", "remount,ro", disk.toString()));
+
+        // when
+        try (ChronicleJournal journal = open()) {
+            // then
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+            JournalException refusal =
+                    assertThrows(JournalException.class, () -> Samples.append(journal, 1));
+            assertEquals(JournalException.Reason.UNAVAILABLE, refusal.reason());
+            assertTrue(run("mount", "-o", "remount,rw", disk.toString()));
+            clock.advance(1_000);
+            entries.addAll(Samples.append(journal, 3));
             assertEquals(entries, Samples.readAll(journal.reader(1)));
         }
     }

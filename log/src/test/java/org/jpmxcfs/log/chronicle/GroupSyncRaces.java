@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jpmxcfs.log.Race;
 import org.jpmxcfs.log.Racers;
@@ -91,7 +92,7 @@ final class GroupSyncRaces {
         append(sync);
 
         assertSyncedSoon(sync);
-        assertEquals(1, sync.status().syncCount());
+        assertEquals(1, sync.status(Optional.empty()).syncCount());
     }
 
     @Race(schedules = 40)

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.materializer.sqlite.ExternalWriteDetector.Touch;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.tree.Changes;
@@ -76,8 +77,8 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      * which {@link DatabaseOrigin#of} does. Each row is checked when it is read. If this fails,
      * nothing was changed.
      *
-     * <p>On a full disk, one that was written by this program is opened for reading, and the first
-     * write for which there is space opens it for writing.
+     * <p>On a full, read-only or failing disk, one that was written by this program is opened for
+     * reading, and the first write that the disk takes opens it for writing.
      */
     public static SqliteStore open(Path file) throws StoreException {
         try {
@@ -99,13 +100,20 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     private static SqliteStore openOnFullDisk(Path file, StoreException trouble)
             throws StoreException {
-        if (trouble.reason() != Reason.FULL
-                || DatabaseFiles.shape(file) != DatabaseFiles.Shape.DATABASE) {
+        boolean isUnwritable =
+                trouble.reason() == Reason.FULL
+                        || (trouble.reason() == Reason.FAILED
+                                && SystemError.tryWrite(file)
+                                        .filter(SystemError::isDiskUnwritable)
+                                        .isPresent());
+        if (!isUnwritable || DatabaseFiles.shape(file) != DatabaseFiles.Shape.DATABASE) {
             throw trouble;
         }
         boolean isAlone = DatabaseFiles.isAlone(file);
         LOG.warn(
-                "{}: the disk is full; changes are written to this database once there is space",
+                trouble.reason() == Reason.FULL
+                        ? "{}: the disk is full; changes are written to this database once there is space"
+                        : "{}: the disk is read-only or failing; changes are written to this database once it works again",
                 file);
         SqliteStore store = new SqliteStore(file, new DatabaseOpening(file).verify(trouble));
         if (isAlone) {

@@ -102,8 +102,7 @@ public final class StoreException extends IOException {
                     || store.reason == Reason.BUSY;
         }
         if (failure instanceof JournalException journal) {
-            return journal.reason() == JournalException.Reason.FULL
-                    || journal.reason() == JournalException.Reason.FAILED;
+            return journal.isTemporary() || journal.reason() == JournalException.Reason.FAILED;
         }
         return failure instanceof FileSystemException || SystemError.EIO.isReasonOf(failure);
     }

@@ -376,9 +376,10 @@ public final class LocalSequencer implements Sequencer {
     }
 
     private Outcome refused(JournalException e) {
-        if (e.reason() == JournalException.Reason.FULL) {
+        if (e.isTemporary()) {
             LOG.warn("refused a change: {}", e.getMessage());
-            return Outcome.refused(Refusal.NO_SPACE);
+            boolean isFull = e.reason() == JournalException.Reason.FULL;
+            return Outcome.refused(isFull ? Refusal.NO_SPACE : Refusal.IO_ERROR);
         }
         return failed(e);
     }

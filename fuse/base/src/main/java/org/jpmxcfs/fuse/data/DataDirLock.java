@@ -42,7 +42,7 @@ public final class DataDirLock implements AutoCloseable {
     private final DataDirectory data;
     private final Map<Path, Held> held = new ConcurrentHashMap<>(); // changed under this
     private String note = ProcessHandle.current().pid() + "\n"; // guarded by this
-    private volatile boolean isNotePending; // the disk was too full for it
+    private volatile boolean isNotePending; // the disk has not taken it
 
     private record Held(FileIdentity file, Flock lock) {}
 
@@ -220,7 +220,7 @@ public final class DataDirLock implements AutoCloseable {
             lock.ifPresent(Flock::close);
             return lock.isEmpty();
         } catch (IOException cannotBeOpened) {
-            // Nobody holds it on a read-only file system. An ordinary user cannot tell.
+            // An ordinary user cannot tell.
             return Files.exists(path) && !Files.isReadable(path);
         }
     }
@@ -239,7 +239,7 @@ public final class DataDirLock implements AutoCloseable {
         }
     }
 
-    /** Writes the note if the disk was too full for it so far. */
+    /** Writes the note if the disk has not taken it so far. */
     synchronized void completeNote() throws IOException {
         if (isNotePending) {
             writeNote();
@@ -254,7 +254,9 @@ public final class DataDirLock implements AutoCloseable {
             file.truncate(file.write(StandardCharsets.UTF_8.encode(note)));
             isNotePending = false;
         } catch (IOException e) {
-            SystemError.requireDiskFull(e);
+            if (!SystemError.isDiskUnwritable(e)) {
+                throw e;
+            }
             isNotePending = true;
         }
     }

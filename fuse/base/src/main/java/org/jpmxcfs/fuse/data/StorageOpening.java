@@ -15,6 +15,7 @@ import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.MaterializerConfig;
 import org.jpmxcfs.materializer.history.HistoryIndex;
@@ -114,8 +115,14 @@ record StorageOpening(
      * make the database look like an older copy. The record of the killed daemon still holds.
      */
     private void recordOpened(UUID journal, SqliteStore store) throws IOException {
-        if (!fingerprint.isOpenWith(journal, store.position().appliedIndex())) {
-            fingerprint.recordReached(journal, store.sync());
+        try {
+            if (!fingerprint.isOpenWith(journal, store.position().appliedIndex())) {
+                fingerprint.recordReached(journal, store.sync());
+            }
+        } catch (IOException e) {
+            if (!SystemError.isDiskUnwritable(e)) { // otherwise the next checkpoint records it
+                throw e;
+            }
         }
     }
 

@@ -177,17 +177,41 @@ final class ReplicaLoop {
 
     /**
      * Creates a replica from what is stored, and hands it to the loop. No replica may exist yet.
+     * While the disk cannot be written, the node takes no part, as after a failed write.
      */
     void start(Links links, ClusterListener listener) throws IOException {
         this.links = links;
         this.listener = listener;
-        Replica first = createReplica();
+        Replica first;
+        try {
+            first = createReplica();
+        } catch (IOException e) {
+            if (!isTemporary(e)) {
+                throw e;
+            }
+            execute(() -> startPaused(null, e));
+            return;
+        }
         status = ClusterStatus.of(config.self(), first, appliedIndex);
+        try {
+            journal.requireWritable();
+        } catch (JournalException e) {
+            execute(() -> startPaused(first, e));
+            return;
+        }
         execute(
                 () -> {
                     stopped = false;
                     adopt(first);
                 });
+    }
+
+    /** The replica, if there is one, gets no input. It only releases entries on a full disk. */
+    private void startPaused(Replica unused, IOException cause) {
+        stopped = false;
+        newestReplica = unused;
+        appliedIndex = state.appliedIndex();
+        endReplica(cause);
     }
 
     /** Starts again, after {@link #stop} and {@link #closeStorage}. */
@@ -675,7 +699,7 @@ final class ReplicaLoop {
 
     /** Whether the cause can disappear, as a full disk can. */
     private static boolean isTemporary(IOException cause) {
-        return isFull(cause) || !(cause instanceof JournalException);
+        return !(cause instanceof JournalException failure) || failure.isTemporary();
     }
 
     /** Stops the replica if the task throws; otherwise it would stall silently. */
@@ -774,7 +798,7 @@ final class ReplicaLoop {
         if (stopped || storage != failed) { // a restart makes its own replica
             return;
         }
-        if (storage.isInstalling() || !writer.end().isDone()) {
+        if (storage.isInstalling() || (writer != null && !writer.end().isDone())) {
             resumeLater();
             return;
         }

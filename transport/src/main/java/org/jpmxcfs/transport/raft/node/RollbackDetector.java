@@ -14,6 +14,7 @@ import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.Journal;
+import org.jpmxcfs.log.JournalException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,7 +106,7 @@ public final class RollbackDetector {
         boolean isSameBoot = !isNewcomer && Files.exists(inMemory);
         RollbackDetector detector = new RollbackDetector(inMemory, onDisk, map(inMemory, present));
         if (!isSameBoot || !detector.isNotedAsRunning(journal)) {
-            journal.sync(lastIndex); // a power failure must not take it behind the record
+            syncIfPossible(journal);
             detector.writeToDisk(false);
         }
         if (!isOriginal(noted)) {
@@ -115,6 +116,17 @@ public final class RollbackDetector {
             DurableFiles.sync(noted.toAbsolutePath().getParent());
         }
         return detector;
+    }
+
+    /** A power failure that takes the journal behind the record makes the member doubtful. */
+    private static void syncIfPossible(Journal journal) throws JournalException {
+        try {
+            journal.sync(journal.lastIndex());
+        } catch (JournalException e) {
+            if (!e.isTemporary()) {
+                throw e;
+            }
+        }
     }
 
     /** Whether the record on disk is that of a process that did not stop, and is still true. */

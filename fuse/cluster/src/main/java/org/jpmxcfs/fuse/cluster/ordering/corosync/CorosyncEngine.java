@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
+import java.util.Objects;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,7 +115,7 @@ final class CorosyncEngine implements Sequencer {
             return Outcome.refused(Refusal.IO_ERROR);
         }
         if (!isQuorate()) {
-            return Outcome.refused(files.isFull ? Refusal.NO_SPACE : Refusal.NO_QUORUM);
+            return Outcome.refused(Objects.requireNonNullElse(files.diskRefusal, Refusal.NO_QUORUM));
         }
         GroupState.Request request = tree.request(mutation);
         if (request.refusal() != null) {

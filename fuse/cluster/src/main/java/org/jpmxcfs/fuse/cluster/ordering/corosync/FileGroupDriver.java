@@ -63,7 +63,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
     private final LongSupplier pauseNanosMax;
     private final AtomicLong lastToken = new AtomicLong();
     volatile boolean isLargeEnough = true; // the group, to accept changes
-    volatile boolean isFull; // the disk, so that this node cannot take part
+    volatile Refusal diskRefusal; // null unless the disk keeps this node from taking part
     private boolean isClosed; // guarded by this
     private boolean hasLeft; // permanently, as the cluster uses another engine; guarded by this
     private final Map<Long, Caller> callers = new ConcurrentHashMap<>(); // by their tokens
@@ -192,12 +192,12 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
 
     @Override
     boolean canJoin() {
-        if (isFull && followed.isWritable()) {
-            isFull = false;
+        if (diskRefusal != null && followed.isWritable()) {
+            diskRefusal = null;
             groupStatus.trouble = "";
-            LOG.info("disk space is available again: this node rejoins its cluster");
+            LOG.info("the journal is writable again: this node rejoins its cluster");
         }
-        return !isFull;
+        return diskRefusal == null;
     }
 
     synchronized boolean isReady() {
@@ -257,9 +257,9 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
         boolean isExpected = e instanceof UncheckedIOException;
         String reason = isExpected ? e.getCause().getMessage() : "unexpected " + e;
         abandonCallers();
-        if (e.getCause() instanceof JournalException failure
-                && failure.reason() == JournalException.Reason.FULL) {
-            isFull = true;
+        if (e.getCause() instanceof JournalException failure && failure.isTemporary()) {
+            boolean isFull = failure.reason() == JournalException.Reason.FULL;
+diskRefusal = isFull ? Refusal.NO_SPACE : Refusal.IO_ERROR;
             groupStatus.trouble = reason;
             return group -> group.fail(Mode.LEAVE, reason);
         }
@@ -440,7 +440,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
             link.drop();
             if (rejoins) {
                 LOG.warn("leaving the Corosync process group, and joining it again: {}", reason);
-                link.connectAfter(isFull ? FULL_PAUSE_NANOS : pauseNanos);
+                link.connectAfter(diskRefusal != null ? FULL_PAUSE_NANOS : pauseNanos);
             } else {
                 abandonCallers();
                 LOG.error("this node is not participating in the cluster: {}", reason);
