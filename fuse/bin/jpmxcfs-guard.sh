@@ -5,7 +5,7 @@
 # Between two daemons systemd keeps the mount's device open, and calls wait. It may never start the next daemon: a stop
 # job that it waits for may be waiting in the mount, and so may process 1 itself. So nothing here asks systemd.
 #
-# A daemon has a shared lock on the file from the start of its launcher until it begins to leave the mount.
+# A daemon has a shared lock on the file from the start of its launcher until it has ended.
 # That of an older version has none. After an upgrade without a restart, it counts for as long as it runs.
 set -u
 

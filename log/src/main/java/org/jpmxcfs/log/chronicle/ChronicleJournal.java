@@ -96,6 +96,7 @@ public final class ChronicleJournal implements Journal {
     private volatile long refusedBytes;
     private volatile boolean isSuspended;
     private volatile String obstacle = ""; // why deleted files are not restored, if that is known
+    private JournalException leaving; // null before leave; guarded by writing
     private volatile boolean isClosed;
 
     private ChronicleJournal(
@@ -371,6 +372,7 @@ public final class ChronicleJournal implements Journal {
     @Override
     public void saveBallot(Ballot newBallot) throws JournalException {
         synchronized (writing) {
+            requireStaying();
             appendRecords(record -> codec.encodeBallot(newBallot, lastIndex, frame), 1);
             sync.syncRecords();
             ballot = newBallot;
@@ -455,7 +457,7 @@ public final class ChronicleJournal implements Journal {
     /** Begins a segment if there is none or the newest has reached its age or size. */
     private void prepare() throws JournalException {
         boolean isUsable = lifecycle.isAppendable();
-        if (!isUsable || lifecycle.isDue()) {
+        if (!isUsable || (leaving == null && lifecycle.isDue())) {
             try {
                 beginSegment(lastIndex + 1, false);
             } catch (JournalException e) {
@@ -520,6 +522,7 @@ public final class ChronicleJournal implements Journal {
     }
 
     private void beginSegment(long firstIndex, boolean isRestart) throws JournalException {
+        requireStaying();
         placeCheck.run();
         awaitFiles();
         Beginning beginning = beginningAt(firstIndex, isRestart);
@@ -765,28 +768,46 @@ public final class ChronicleJournal implements Journal {
     // --- closing --------------------------------------------------------------------------------
 
     /**
-     * Ends the syncs in the background and the probes of the disk, and waits for any sync that is
-     * under way. Call it shortly before {@link #leave}.
+     * Ends the syncs in the background and the probes of the disk, waits for any sync that is under
+     * way, and syncs the last entries if the disk has been quick. This may take as long as the disk
+     * stalls, so call it while clients are still served, shortly before {@link #leave}.
      */
-    public void stopSyncing() {
+    public void stopSyncing() throws JournalException {
         retries.stopWithoutLimit();
         lifecycle.stopProbing();
         sync.stop();
+        boolean isBusy;
+        synchronized (writing) {
+            isBusy = writer.isDiskBusy();
+        }
+        if (!isBusy && sync.isQuickerThan(SegmentLifecycle.QUICK_SYNC_MAX)) {
+            sync.sync(lastIndex);
+        }
     }
 
     /**
      * Prepares the end of this process without {@link #close}, for a successor that will {@link
-     * #resume}. It syncs the last entries only if the disk has been quick: a process cannot end
-     * during a sync, and the successor syncs them first thing.
+     * #resume}. No sync begins from here on, because a process cannot end during one; the successor
+     * syncs first thing. Entries can still be appended, but whatever needs a sync is refused as
+     * {@code UNAVAILABLE}.
      */
     public void leave() throws JournalException {
         synchronized (writing) {
+            leaving =
+                    new JournalException(
+                            Reason.UNAVAILABLE,
+                            "the journal %s is being handed over to the next daemon; try again"
+                                    .formatted(config.directory()));
+            sync.refuse(leaving);
             if (endsWithBallot) {
                 saveCommitted(committedIndex); // shows the successor that the ballot is synced
             }
-            if (!writer.isDiskBusy() && sync.isQuickerThan(SegmentLifecycle.QUICK_SYNC_MAX)) {
-                sync.sync(lastIndex);
-            }
+        }
+    }
+
+    private void requireStaying() throws JournalException {
+        if (leaving != null) {
+            throw IoErrors.repeated(leaving);
         }
     }
 
@@ -805,7 +826,7 @@ public final class ChronicleJournal implements Journal {
     private void closeFiles() throws JournalException {
         try {
             sync.stop();
-            if (writer.file() != null && writer.failure().isEmpty()) {
+            if (writer.file() != null && writer.failure().isEmpty() && leaving == null) {
                 writer.appendLast(codec.encodeStopped(lastIndex, frame));
                 sync.syncRecords();
             }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.log.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -11,12 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The next writer after a kill. A copy of an open journal stands for what the kill leaves. */
@@ -112,6 +115,36 @@ class ResumeTest {
         try (ChronicleJournal journal = resume("boot-1")) {
             assertEquals(new Ballot(2, 1), journal.ballot());
             assertEquals(0, journal.syncStatus().syncCount());
+        }
+    }
+
+    @Test
+    void shouldBeginNoSyncOnceItHasLeft() throws IOException {
+        // given
+        killed.stopSyncing();
+        long syncCount = killed.syncStatus().syncCount();
+        Samples.append(killed, 1);
+        killed.endSegment();
+
+        // when
+        killed.leave();
+        Samples.append(killed, 1);
+
+        // then
+        long last = killed.lastIndex();
+        List<Executable> calls =
+                List.of(
+                        () -> killed.sync(last),
+                        () -> killed.saveBallot(new Ballot(2, 1)),
+                        () -> killed.truncateFrom(last));
+        for (Executable call : calls) {
+            assertTrue(assertThrows(JournalException.class, call).isTemporary());
+        }
+        assertEquals(syncCount, killed.syncStatus().syncCount());
+        assertEquals(1, killed.stat().segments().size());
+        try (ChronicleJournal journal = resume("boot-1")) {
+            assertEquals(last, journal.lastIndex());
+            assertEquals(killed.ballot(), journal.ballot());
         }
     }
 

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.machine.libc.Libc;
-import org.jpmxcfs.fuse.machine.systemd.MountGuard;
 import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.mount.Mount;
@@ -22,8 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Hands the mount from one daemon to the next when systemd restarts the service, or starts it again
  * after it was killed. Systemd keeps the device open meanwhile, so that clients wait instead of
- * getting errors. Any other stop ends the mount, and so does the {@link MountGuard} if the next
- * daemon is not started in time.
+ * getting errors. Any other stop ends the mount, and so does the guard, {@code jpmxcfs-guard.sh},
+ * if the next daemon is not started in time. The guard's limit begins when this process has ended,
+ * which a stalled disk can delay.
  *
  * <p>A file says what the kernel knows of the mount: {@code mount} if the last process has stopped
  * in good order, and otherwise {@code served-mount}. A descriptor from systemd is always newer than
@@ -34,6 +37,9 @@ final class Handover {
 
     // Longer than the unit lets a start take. Then clients get an error.
     private static final Duration WAIT_MAX = Duration.ofMinutes(6);
+
+    /** The guard does not watch a process that lives, so it must not hang after the handover. */
+    private static final Duration EXIT_WITHIN = Duration.ofSeconds(8);
 
     private final Path directory;
     private final Path
@@ -139,9 +145,19 @@ final class Handover {
         }
     }
 
-    /** Ends a mount, or returns true and leaves it to the next process, if one is about to come. */
-    boolean end(Mount mount) {
-        if (mount instanceof KernelMount kernel && isNextComing() && isPassed(kernel)) {
+    /**
+     * Ends a mount, or returns true and leaves it to the next process, if one is about to come.
+     * This process then ends within {@link #EXIT_WITHIN}, unless it waits for the disk.
+     *
+     * @param isWaitingForDisk whether an unanswered request may only be delayed by a slow disk
+     */
+    boolean end(Mount mount, BooleanSupplier isWaitingForDisk) {
+        if (mount instanceof KernelMount kernel
+                && isNextComing()
+                && isPassed(kernel, isWaitingForDisk)) {
+            CompletableFuture.delayedExecutor(
+                            EXIT_WITHIN.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> Libc.exit(0));
             return true;
         }
         discard();
@@ -171,14 +187,20 @@ final class Handover {
         }
     }
 
-    private boolean isPassed(KernelMount mount) {
+    private boolean isPassed(KernelMount mount, BooleanSupplier isWaitingForDisk) {
         if (!mount.isAttached()) {
             return false; // the guard would not find it
         }
         try {
-            Optional<byte[]> passed = mount.pass();
+            Optional<byte[]> passed;
+            boolean wasWaiting;
+            do {
+                wasWaiting = isWaitingForDisk.getAsBoolean();
+                passed = mount.pass();
+            } while (passed.isEmpty()
+                    && !isKept
+                    && (wasWaiting || isWaitingForDisk.getAsBoolean()));
             if (passed.isPresent()) {
-                MountGuard.leave();
                 write(waiting, passed.get());
                 return isKept || ServiceNotice.keep(mount.descriptor());
             }

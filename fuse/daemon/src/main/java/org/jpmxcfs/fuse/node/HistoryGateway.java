@@ -45,14 +45,9 @@ final class HistoryGateway implements AutoCloseable {
     /** For the start, and again for the answer: both are within the limit of the request. */
     private static final Duration VIEW_WITHIN = Duration.ofSeconds(7);
 
-    /** What systemd and the launcher have meant for the daemon alone. */
+    /** What systemd has meant for the daemon alone. */
     private static final List<String> OWN_VARIABLES =
-            List.of(
-                    "NOTIFY_SOCKET",
-                    "LISTEN_PID",
-                    "LISTEN_FDS",
-                    "LISTEN_FDNAMES",
-                    "JPMXCFS_GUARD_FD");
+            List.of("NOTIFY_SOCKET", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES");
 
     private final NodeConfig config;
     private final HistorySupervisor supervisor;

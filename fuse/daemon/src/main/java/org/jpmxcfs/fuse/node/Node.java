@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.node;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,6 +14,7 @@ import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.libc.ResidentMemory;
+import org.jpmxcfs.fuse.machine.systemd.RestartTimeout;
 import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.log.model.Names;
@@ -31,15 +31,13 @@ import org.slf4j.LoggerFactory;
 public final class Node extends NodePart implements Mounted {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    /** A handful of syncs during a backup, with a margin. */
-    private static final Duration SYNCS_WITHIN = Duration.ofMinutes(3);
-
     private final long startMillis = System.currentTimeMillis();
     private final NodeConfig config;
     private final List<String> notices = new CopyOnWriteArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private Optional<NodeMount> mount = Optional.empty();
     private volatile NodeEngine engine;
+    private volatile boolean isAwaitingSyncs; // for a restart
     private volatile boolean isRestart; // the stop began as part of one
 
     private Node(NodeConfig config) {
@@ -153,7 +151,7 @@ public final class Node extends NodePart implements Mounted {
     /** Lets a slow flush end while the other parts stop, and begins no further one. */
     private void beginRestart(NodeStorage storage) {
         if (isRestart) {
-            ServiceNotice.extendTimeout("serving until the disk has finished", SYNCS_WITHIN);
+            RestartTimeout.ofService(() -> isAwaitingSyncs || storage.isWaitingForDisk()).start();
             storage.materializer().askToStopFlushing();
         }
     }
@@ -161,9 +159,10 @@ public final class Node extends NodePart implements Mounted {
     /** Waits for the syncs of an election and of the background while clients are still served. */
     private void prepareRestart(NodeStorage storage) {
         if (isRestart) {
-            ServiceNotice.extendTimeout("serving until the disk has finished", SYNCS_WITHIN);
+            isAwaitingSyncs = true;
             engine.prepareLeave();
             storage.prepareLeave();
+            isAwaitingSyncs = false;
         }
     }
 
@@ -177,8 +176,8 @@ public final class Node extends NodePart implements Mounted {
         if (isRestart
                 && (mount.filter(NodeMount::isHandedOver).isPresent()
                         || ServiceJobs.isRestarting())) {
+            storage.leave(); // first, so that the engine can begin no sync
             engine.leave();
-            storage.leave();
             mount.ifPresent(NodeMount::close);
             Libc.exit(0);
         }

@@ -143,7 +143,7 @@ final class NodeMount implements AutoCloseable {
      * Mounts, or takes over the mount of the last process, and returns what ends it. The mount
      * answers then.
      */
-    AutoCloseable mount(TreeOperations operations, NodeEngine engine, TreeListeners tree)
+    AutoCloseable mount(TreeOperations operations, NodeEngine engine, NodeStorage storage)
             throws IOException {
         Path point = settings.point();
         KernelMounting kernel =
@@ -152,7 +152,7 @@ final class NodeMount implements AutoCloseable {
                         engine.sequencer(),
                         gid,
                         engine.isSingle() ? ChangeScope.OWN : ChangeScope.SHARED,
-                        tree,
+                        storage.tree().listeners(),
                         handover.notes().filter(any -> engine.remembersChanges()),
                         missed.filter(any -> !engine.isSingle()));
         Mounting mounting = new Mounting(settings, kernel);
@@ -174,7 +174,10 @@ final class NodeMount implements AutoCloseable {
                 mounting.binding());
         return () -> {
             isEnding = true;
-            isHandedOver = handover.end(mount);
+            isHandedOver = handover.end(mount, storage::isWaitingForDisk);
+            if (isHandedOver) {
+                storage.leave();
+            }
         };
     }
 

@@ -285,7 +285,7 @@ final class NodeServices extends NodePart {
                         config.nodeName(),
                         mount.gid(),
                         config.mount().get().chmod());
-        started(mount.mount(operations, engine, storage.tree().listeners()));
+        started(mount.mount(operations, engine, storage));
     }
 
     private VirtualFiles computedFiles() {

@@ -346,12 +346,24 @@ final class NodeStorage extends NodePart {
         materializer.stopFlushing();
         audit.leave();
         retention.leave();
-        journal.stopSyncing();
+        try {
+            journal.stopSyncing();
+        } catch (JournalException e) {
+            LOG.warn("while stopping: {}", e.getMessage());
+        }
         // Last, because a backup soon evicts them again.
         StartFiles.readIntoCache(config.data(), config.machine().stateDir());
     }
 
-    /** Prepares the end of the process without {@link #close}; the next daemon resumes. */
+    /** Whether a change or a sync of the journal is waiting for the disk. */
+    boolean isWaitingForDisk() {
+        return journal.runningSyncMillis() > 0 || journal.runningAppendMillis() > 0;
+    }
+
+    /**
+     * Prepares the end of the process without {@link #close}; the next daemon resumes. The journal
+     * begins no further sync.
+     */
     void leave() {
         try {
             journal.leave();

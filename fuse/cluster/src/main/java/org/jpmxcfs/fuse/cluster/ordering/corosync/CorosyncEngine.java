@@ -1,8 +1,8 @@
 package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
-import java.util.Objects;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -115,7 +115,8 @@ final class CorosyncEngine implements Sequencer {
             return Outcome.refused(Refusal.IO_ERROR);
         }
         if (!isQuorate()) {
-            return Outcome.refused(Objects.requireNonNullElse(files.diskRefusal, Refusal.NO_QUORUM));
+            return Outcome.refused(
+                    Objects.requireNonNullElse(files.diskRefusal, Refusal.NO_QUORUM));
         }
         GroupState.Request request = tree.request(mutation);
         if (request.refusal() != null) {

@@ -259,7 +259,7 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
         abandonCallers();
         if (e.getCause() instanceof JournalException failure && failure.isTemporary()) {
             boolean isFull = failure.reason() == JournalException.Reason.FULL;
-diskRefusal = isFull ? Refusal.NO_SPACE : Refusal.IO_ERROR;
+            diskRefusal = isFull ? Refusal.NO_SPACE : Refusal.IO_ERROR;
             groupStatus.trouble = reason;
             return group -> group.fail(Mode.LEAVE, reason);
         }
