@@ -16,6 +16,7 @@ import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.SyncRule;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -211,8 +212,14 @@ public final class Materializer implements AutoCloseable {
         try {
             flush();
             return true;
-        } catch (IOException e) {
-            if (!StoreException.mayPass(e)) {
+        } catch (JournalException e) {
+            if (!e.isTemporary()) {
+                throw e;
+            }
+            return false;
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.FULL
+                    && !SystemError.refusesWrites(store().file())) {
                 throw e;
             }
             return false;

@@ -109,8 +109,13 @@ public enum SystemError {
         return tryWrite(file).filter(EIO::isReasonOf).isPresent();
     }
 
+    /** Whether a write beside a file fails because the disk is full, read-only or failing. */
+    public static boolean refusesWrites(Path file) {
+        return tryWrite(file).filter(SystemError::isDiskUnwritable).isPresent();
+    }
+
     /** Writes and syncs a new file beside this one, and returns why that has failed. */
-    public static Optional<IOException> tryWrite(Path file) {
+    private static Optional<IOException> tryWrite(Path file) {
         Path trial = file.resolveSibling(".trial-" + UUID.randomUUID());
         try (FileChannel channel =
                 JournalDirectory.open(

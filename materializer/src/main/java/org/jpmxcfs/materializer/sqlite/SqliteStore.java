@@ -102,10 +102,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             throws StoreException {
         boolean isUnwritable =
                 trouble.reason() == Reason.FULL
-                        || (trouble.reason() == Reason.FAILED
-                                && SystemError.tryWrite(file)
-                                        .filter(SystemError::isDiskUnwritable)
-                                        .isPresent());
+                        || (trouble.reason() == Reason.FAILED && SystemError.refusesWrites(file));
         if (!isUnwritable || DatabaseFiles.shape(file) != DatabaseFiles.Shape.DATABASE) {
             throw trouble;
         }

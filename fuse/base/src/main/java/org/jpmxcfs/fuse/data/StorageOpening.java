@@ -15,7 +15,6 @@ import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
-import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.MaterializerConfig;
 import org.jpmxcfs.materializer.history.HistoryIndex;
@@ -23,6 +22,7 @@ import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
+import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 
 /**
@@ -120,7 +120,7 @@ record StorageOpening(
                 fingerprint.recordReached(journal, store.sync());
             }
         } catch (IOException e) {
-            if (!SystemError.isDiskUnwritable(e)) { // otherwise the next checkpoint records it
+            if (!StoreException.mayPass(e)) { // otherwise the next checkpoint records it
                 throw e;
             }
         }
