@@ -441,7 +441,8 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             }
             // SQLite reads the log again, and silently ends it at a frame that the disk lacks.
             if (writer.position().appliedIndex() < state.appliedIndex()) {
-                throw StoreException.damaged(file, "it has lost its last commits", null);
+                distrust(StoreException.damaged(file, "it has lost its last commits", null));
+                throw fault;
             }
         }
         return writer;
@@ -503,14 +504,13 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             closeWriter();
             return;
         }
-        try {
-            writer().emptyLog();
-            writer.close();
-        } catch (SQLException e) {
-            throw afterFailure(StoreException.of(file, e));
-        } finally {
-            closeWriter();
-        }
+        attempt(
+                () -> {
+                    try (RowWriter last = writer()) {
+                        writer = null;
+                        last.emptyLog();
+                    }
+                });
     }
 
     // --- repair after a change by another program, or after damage -------------------------------
@@ -592,11 +592,12 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     /** If the journal cannot give the stored state, an intact copy of the file will do. */
     private void rewriteFailed(Path rewritten) throws StoreException {
-        if (!WalSpaceCheck.hasSpace(file, 2 * file.toFile().length())) {
+        long neededBytes = 2 * file.toFile().length();
+        if (!WalSpaceCheck.hasSpace(file, neededBytes)) {
             throw new StoreException(
                     Reason.FULL,
                     "the disk lacks the %d KiB that a rebuild needs; free some space there"
-                            .formatted(2 * file.toFile().length() >> 10));
+                            .formatted(neededBytes >> 10));
         }
         try {
             repair.rewrite(file, state.appliedIndex());
@@ -726,8 +727,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             writer = null;
         } catch (SQLException e) {
             thaw();
-            closeWriter();
-            throw StoreException.of(file, e);
+            throw afterFailure(StoreException.of(file, e));
         } catch (StoreException e) {
             thaw();
             throw e;
