@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Flock;
@@ -84,6 +85,47 @@ class DbCommandTest {
         assertTrue(partial.err().contains("may lack the newest changes"), partial::toString);
         assertTrue(hasRow(export, "a"));
         assertFalse(hasRow(export, "late"));
+    }
+
+    @Test
+    void shouldCallADatabaseDamagedThatTheNextStartRebuilds() throws Exception {
+        // given a flipped bit that only a write would meet
+        Path node = dir.resolve("node");
+        makeNode(node);
+        Path database = node.resolve("config.db");
+        byte[] bytes = Files.readAllBytes(database);
+        bytes[18] ^= 1; // the version that a writer must have
+        Files.write(database, bytes);
+
+        // when
+        CommandRun check = CommandRun.of("db", "check", "--data-dir=" + node);
+
+        // then
+        assertEquals(1, check.status(), check::toString);
+        assertTrue(check.out().contains("config.db: damaged"), check::toString);
+        assertTrue(check.out().contains("nothing is lost"), check::toString);
+    }
+
+    @Test
+    void shouldNotPassOnADatabaseWhoseWriteHasFailed() throws Exception {
+        // given a file that has lost a row together with its checksum
+        Path node = dir.resolve("node");
+        makeNode(node);
+        Path database = node.resolve("config.db");
+        sql(database, "DELETE FROM tree WHERE inode <> 0");
+        sql(database, "DELETE FROM jpmxcfs_sums WHERE inode <> 0");
+        Files.delete(node.resolve(".written"));
+        Files.createFile(node.resolve("config.db-failed"));
+
+        // when, then
+        for (String command : List.of("backup", "export")) {
+            Path copy = dir.resolve(command + ".db");
+            CommandRun run = CommandRun.of("db", command, "--data-dir=" + node, copy.toString());
+            assertEquals(0, run.status(), run::toString);
+            assertTrue(hasRow(copy, "a"), command);
+        }
+        StoppedNode.completeDatabase(new DataDirectory(node), notice -> {});
+        assertTrue(hasRow(database, "a"));
     }
 
     @Test

@@ -65,6 +65,11 @@ public final class DatabaseFingerprint {
         return new DatabaseFingerprint(data).trace() == Trace.TOUCHED;
     }
 
+    /** Whether no orderly stop is recorded, as after a crash or a failure of the database. */
+    public static boolean isLeftOpen(DataDirectory data) {
+        return new DatabaseFingerprint(data).trace() == Trace.UNKNOWN;
+    }
+
     Trace trace() {
         List<String> line = read();
         if (line.isEmpty() || !line.get(0).equals(CLOSED)) {

@@ -89,10 +89,18 @@ public final class StoppedNode implements AutoCloseable {
             DatabaseOrigin origin = DatabaseOrigin.of(data.database());
             if (origin.kind() == DatabaseOrigin.Kind.UNREADABLE
                     || origin.kind() == DatabaseOrigin.Kind.BAD_ROWS
-                    || isJournalAhead(data, origin)) {
+                    || isJournalAhead(data, origin)
+                    || (origin.kind() != DatabaseOrigin.Kind.MISSING && isRebuiltAtStart(data))) {
                 open(data, notices).close();
             }
         }
+    }
+
+    /** A crash or a failed write can leave a file that looks intact or edited. */
+    private static boolean isRebuiltAtStart(DataDirectory data) throws IOException {
+        return DatabaseFingerprint.isLeftOpen(data)
+                && Recovery.withDefaults(data, line -> {}).decide(Optional.empty()).tree()
+                        == StartDecision.Tree.JOURNAL;
     }
 
     /** Whether the journal has changes for the database, and no other program has written that. */

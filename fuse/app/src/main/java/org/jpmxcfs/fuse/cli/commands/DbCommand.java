@@ -41,7 +41,10 @@ import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.Finding;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,6 +55,7 @@ import picocli.CommandLine.Parameters;
         description = "Copy, replace, edit or check the database config.db.",
         footer = "  jpmxcfs db export /root/backup.db")
 public final class DbCommand extends CommandGroup {
+    private static final Logger LOG = LoggerFactory.getLogger(DbCommand.class);
     private static final long NEWEST = -1;
 
     /** A file that was written; {@code index} is null where its last entry is not known. */
@@ -93,11 +97,28 @@ public final class DbCommand extends CommandGroup {
      */
     public static Optional<Long> write(DataDirectory data, Path target, PrintWriter err)
             throws IOException {
-        if (DataDirLock.isTakenByPmxcfs(data) || isJournalOutdated(data)) {
-            exportDatabase(data, target);
+        if (!DataDirLock.isTakenByPmxcfs(data)) {
+            Optional<Long> rebuilt = exportIfRebuilt(data, target, err);
+            if (rebuilt.isPresent()) {
+                return rebuilt;
+            }
+            if (!isJournalOutdated(data)) {
+                return Optional.of(replayJournal(data, target, err));
+            }
+        }
+        exportDatabase(data, target);
+        return Optional.empty();
+    }
+
+    /** A prediction that fails must not prevent an export from the database. */
+    private static Optional<Long> exportIfRebuilt(
+            DataDirectory data, Path target, PrintWriter err) {
+        try (ProgressLine progress = ProgressLine.on(err, "reading the journal")) {
+            return NextStart.exportIfRebuilt(data, target, progress);
+        } catch (IOException e) {
+            LOG.debug("cannot check {} against the journal", data.database(), e);
             return Optional.empty();
         }
-        return Optional.of(replayJournal(data, target, err));
     }
 
     /** Refuses to replace the source. */
@@ -168,6 +189,9 @@ public final class DbCommand extends CommandGroup {
      * database alone has to do: an export must also work where the journal is damaged.
      */
     private boolean exportWithJournal(DataDirectory data, Path target) {
+        if (exportIfRebuilt(data, target, err()).isPresent()) {
+            return true;
+        }
         try {
             if (tryFlush(data)
                     || !ReadOnlyJournal.isIn(data.journal())
@@ -341,30 +365,46 @@ public final class DbCommand extends CommandGroup {
             @Mixin JsonOption json)
             throws IOException {
         Path database = file == null ? ofNode(dataDir.find()) : existing(file);
-        String nextStart = file == null ? nextStart(dataDir.find(), corosyncConf) : null;
-        List<Finding> findings;
+        NextStart next = file == null ? predict(dataDir.find(), corosyncConf) : null;
+        String nextStart = next == null ? null : text(next);
+        List<Finding> findings = new ArrayList<>();
         DatabaseOrigin.Kind origin;
         try (ReadableDatabase readable = ReadableDatabase.of(database)) {
-            findings =
+            findings.addAll(
                     file == null
                             ? findingsOfNode(readable.path())
-                            : DatabaseCheck.check(readable.path());
+                            : DatabaseCheck.check(readable.path()));
             origin = DatabaseOrigin.of(readable.path()).kind();
         }
-        boolean isDamaged =
-                findings.stream().anyMatch(one -> one.severity() == Finding.Severity.DAMAGE);
+        boolean isRebuilt = next != null && next.decision().tree() == StartDecision.Tree.JOURNAL;
+        if (SqliteStore.hasFailed(database)) {
+            findings.add(
+                    new Finding(
+                            Finding.Severity.DAMAGE,
+                            "a write to it has failed, so the disk may lack a part of it"));
+        } else if (isRebuilt && !hasDamage(findings)) {
+            findings.add(
+                    new Finding(
+                            Finding.Severity.DAMAGE,
+                            "it cannot be written, or does not match the journal"));
+        }
+        boolean isDamaged = hasDamage(findings);
         List<Found> found = findings.stream().map(Found::of).toList();
         if (json.isWanted()) {
             Checked checked = new Checked(database.toString(), !isDamaged, found, nextStart);
             out().println(StatusJson.tree(checked));
         } else {
             found.forEach(one -> out().println(one.severity + ": " + one.text));
-            out().println(database + ": " + verdict(origin, findings, isDamaged));
+            out().println(database + ": " + verdict(origin, findings, isRebuilt));
             if (nextStart != null) {
                 out().println("next start: " + nextStart);
             }
         }
         return isDamaged ? 1 : 0;
+    }
+
+    private static boolean hasDamage(List<Finding> findings) {
+        return findings.stream().anyMatch(one -> one.severity() == Finding.Severity.DAMAGE);
     }
 
     /**
@@ -408,17 +448,18 @@ public final class DbCommand extends CommandGroup {
         return file.toAbsolutePath().normalize();
     }
 
-    private String nextStart(DataDirectory data, Path corosyncConf) throws IOException {
-        NextStart next;
+    private NextStart predict(DataDirectory data, Path corosyncConf) throws IOException {
         try (ProgressLine progress = ProgressLine.on(err(), "reading the journal")) {
-            next =
-                    NextStart.predict(
-                            data,
-                            NodeNameOption.ofHost(),
-                            StartFacts.Conf.ofHost(corosyncConf),
-                            Examination.Depth.PREDICTION,
-                            progress);
+            return NextStart.predict(
+                    data,
+                    NodeNameOption.ofHost(),
+                    StartFacts.Conf.ofHost(corosyncConf),
+                    Examination.Depth.PREDICTION,
+                    progress);
         }
+    }
+
+    private static String text(NextStart next) {
         StartDecision decision = next.decision();
         if (decision.mode() == StartDecision.Mode.REFUSED) {
             return "refused: " + decision.summary();
@@ -438,12 +479,12 @@ public final class DbCommand extends CommandGroup {
     }
 
     private static String verdict(
-            DatabaseOrigin.Kind origin, List<Finding> findings, boolean isDamaged) {
+            DatabaseOrigin.Kind origin, List<Finding> findings, boolean isRebuilt) {
         return switch (origin) {
             case MISSING -> "missing";
-            case BAD_ROWS, EDITED -> "changed since jpmxcfs last wrote it";
+            case BAD_ROWS, EDITED -> isRebuilt ? "damaged" : "changed since jpmxcfs last wrote it";
             default ->
-                    isDamaged
+                    hasDamage(findings)
                             ? "damaged"
                             : findings.isEmpty() ? "intact" : "usable, with the warnings above";
         };

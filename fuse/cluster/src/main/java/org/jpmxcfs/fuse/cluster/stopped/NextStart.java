@@ -15,6 +15,8 @@ import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DataReport;
+import org.jpmxcfs.fuse.data.DatabaseFingerprint;
+import org.jpmxcfs.fuse.data.DatabaseVerdict;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.Examination;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -26,10 +28,12 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 
 /**
@@ -83,15 +87,12 @@ public record NextStart(
         UnaryOperator<String> original = text -> text.replace(copy.toString(), data.toString());
         try {
             copy(data, node, copy);
-            boolean isMember = node.state().equals(new NodeState.Member(false));
+            Optional<MarkFile> marks = marksOf(node, copy);
             Examination examination =
                     Recovery.withDefaults(copy, told -> {}, progress).examination();
-            StartFacts.Stored stored =
-                    examination.examine(
-                            isMember ? Optional.of(MarkFile.open(copy.mark())) : Optional.empty(),
-                            depth);
+            StartFacts.Stored stored = examination.examine(marks, depth);
             Optional<String> cluster =
-                    isMember
+                    marks.isPresent()
                             ? Optional.of(ClusterFiles.in(copy).load().clusterName())
                             : Optional.empty();
             StartDecision decision =
@@ -130,6 +131,43 @@ public record NextStart(
         } finally {
             FileTree.delete(directory);
         }
+    }
+
+    /**
+     * Exports the journal's tree if a crash or a failed write has left a database that the next
+     * start would rebuild. Returns its last entry; empty if nothing was written.
+     */
+    public static Optional<Long> exportIfRebuilt(
+            DataDirectory data, Path target, ProgressListener progress) throws IOException {
+        if (!DatabaseFingerprint.isLeftOpen(data)
+                || DataDirLock.mountPoint(data).isPresent()
+                || !ReadOnlyJournal.isIn(data.journal())) {
+            return Optional.empty();
+        }
+        NodeRecord node = NodeRecord.of(data);
+        DataDirectory copy = new DataDirectory(Files.createTempDirectory("jpmxcfs-check"));
+        try {
+            copy(data, node, copy);
+            StartFacts.Stored stored =
+                    Recovery.withDefaults(copy, told -> {}, progress)
+                            .examination()
+                            .examine(marksOf(node, copy), Examination.Depth.START);
+            if (stored.database() != DatabaseVerdict.DAMAGED
+                    || stored.journal() != StartFacts.Journal.WHOLE) {
+                return Optional.empty();
+            }
+            Backups.exportTo(copy.rebuilt(), target);
+            return Optional.of(DatabasePosition.indexOf(copy.rebuilt()));
+        } finally {
+            FileTree.delete(copy.path());
+        }
+    }
+
+    private static Optional<MarkFile> marksOf(NodeRecord node, DataDirectory copy)
+            throws IOException {
+        return node.state().equals(new NodeState.Member(false))
+                ? Optional.of(MarkFile.open(copy.mark()))
+                : Optional.empty();
     }
 
     /** Reads the whole archive. Its damage never affects a start. */

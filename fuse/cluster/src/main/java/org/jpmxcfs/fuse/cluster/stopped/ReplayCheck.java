@@ -78,7 +78,7 @@ public enum ReplayCheck {
             return isSame
                     ? Optional.empty()
                     : Optional.of(
-                            "a replay of the journal up to entry %d ends in another tree than %s holds; the node keeps that file's tree, but past trees may be wrong: save it with 'jpmxcfs db export FILE', and see 'A replay ends in another tree' in docs/emergency.md"
+                            "a replay of the journal up to entry %d ends in another tree than %s holds; the node keeps that file's tree, but either tree may be the right one: keep the journal, and compare both as described in 'A replay ends in another tree' in docs/emergency.md"
                                     .formatted(index, data.database()));
         }
     }
