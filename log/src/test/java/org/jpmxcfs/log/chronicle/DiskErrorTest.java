@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,6 +151,32 @@ class DiskErrorTest {
             assertEquals(entries, Samples.readAll(journal.reader(1)));
         }
         assertEquals(Optional.empty(), ChronicleJournal.summarize(config).damage());
+    }
+
+    /** The kernel has evicted pages that the disk lacks, so they read as zeros from now on. */
+    @Test
+    void shouldRejectACopyThatLacksRecordsWhichTheStartHasRead() throws IOException {
+        // given
+        JournalConfig config = config("killed");
+        Path segment = oldest(config);
+        FileIdentity failed = FileIdentity.of(segment);
+        long end = SegmentScan.walk(segment, (at, any) -> true).offset();
+        Path obstacle = obstruct(config, JournalDirectory.COPYING);
+        try (ChronicleJournal journal = ChronicleJournal.resume(config, clock);
+                RandomAccessFile evicted = new RandomAccessFile(segment.toFile(), "rw")) {
+            byte[] zeros = new byte[256];
+            evicted.seek(end - zeros.length);
+            evicted.write(zeros);
+            FileTree.delete(obstacle);
+
+            // when
+            clock.advance(1_000);
+
+            // then
+            assertUnavailable(() -> Samples.append(journal, 1));
+            assertTrue(journal.syncStatus().failure().orElseThrow().contains("are lost"));
+            assertTrue(failed.isInPlace());
+        }
     }
 
     private static void assertUnavailable(Executable call) {
