@@ -1,9 +1,9 @@
 /*
  * tracer IGNORED COMMAND...: becomes the command, and holds each system call by which it or a descendant changes or
  * syncs a file, except the calls that have the name IGNORED in the table below. For each such call, a second process
- * writes the line "NAME INODE PATH" to standard output, and lets the call proceed when it has read a byte from standard
- * input. INODE is 0 unless the call is on an open file, whose PATH is the name by which it was opened. The command
- * itself writes to standard error, and has no input.
+ * writes the line "NAME INODE PATH" to standard output, and reads a byte from standard input: 0 lets the call proceed,
+ * and any other value is the errno with which it fails. INODE is 0 unless the call is on an open file, whose PATH is
+ * the name by which it was opened. The command itself writes to standard error, and has no input.
  *
  * It needs root and Linux 5.8; see seccomp_unotify(2). A store into a mapped file is no system call, and is not held.
  */
@@ -149,14 +149,15 @@ static void find_name(int thread, int directory, unsigned long address, struct f
     strcat(file->path, given);
 }
 
-static void report(const struct seccomp_notif *held) {
+/* Returns the errno with which the call must fail, or 0. */
+static int report(const struct seccomp_notif *held) {
     const struct call *call = CALLS;
     while (call->number != held->data.nr) {
         call++;
     }
     const __u64 *arguments = held->data.args;
     if (strcmp(call->name, "create") == 0 && !(arguments[call->target == PATH ? 1 : 2] & (O_CREAT | O_TRUNC))) {
-        return;
+        return 0;
     }
     struct file file = {0};
     switch (call->target) {
@@ -167,14 +168,15 @@ static void report(const struct seccomp_notif *held) {
     case DIRECTORY_AND_PATH: find_name(held->pid, arguments[0], arguments[1], &file); break;
     }
     if (file.path[0] != '/' || strcmp(file.path, "/dev/fuse") == 0) {
-        return;
+        return 0;
     }
     /* Descendants that outlive the command proceed, although nobody answers any more. */
-    char answer;
+    unsigned char answer = 0;
     if (dprintf(STDOUT_FILENO, "%s %lu %s\n", call->name, file.inode, file.path) > 0 &&
         read(STDIN_FILENO, &answer, 1) < 0) {
         err(1, "standard input");
     }
+    return answer;
 }
 
 /* Returns when the command and all its descendants have ended. */
@@ -185,9 +187,10 @@ static void supervise(int listener) {
         struct seccomp_notif held = {0};
         /* Both requests fail if a signal has interrupted the call. It then arrives again. */
         if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &held) == 0) {
-            report(&held);
-            struct seccomp_notif_resp proceed = {.id = held.id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-            ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &proceed);
+            int error = report(&held);
+            struct seccomp_notif_resp answer = {
+                .id = held.id, .error = -error, .flags = error ? 0 : SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+            ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer);
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.jpmxcfs.fuse.it.crash.TestNode.NODE3;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
@@ -31,10 +32,12 @@ final class ClusterCrashIT extends CrashTests {
                                 "cluster leave before the first start",
                                 ClusterCrashIT::joinOnly,
                                 leave)
-                        .recoveredBy(leave.then(CrashMachine::start)),
+                        .recoveredBy(leave.then(CrashMachine::start))
+                        .durable(),
                 Procedure.of("a snapshot from the leader", ClusterCrashIT::outrunNode1, catchUp)
                         .recoveredBy(ClusterCrashIT::startAll),
                 Procedure.of("a member's lost tree", ClusterCrashIT::loseTree, catchUp)
+                        .saying("copies the tree of another member")
                         .recoveredBy(ClusterCrashIT::startAll));
     }
 
@@ -166,6 +169,7 @@ final class ClusterCrashIT extends CrashTests {
         machine.stop(NODE1);
         machine.save(NODE2, "missed.cfg");
         Files.writeString(machine.data().database(), "nothing that SQLite could read");
+        Files.writeString(Path.of(machine.data().database() + "-wal"), "nor fold into the file");
         Files.delete(machine.data().base());
     }
 

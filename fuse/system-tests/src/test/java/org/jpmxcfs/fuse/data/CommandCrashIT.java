@@ -1,8 +1,10 @@
 package org.jpmxcfs.fuse.data;
 
+import static org.jpmxcfs.fuse.data.NodeSteps.ROOT;
 import static org.jpmxcfs.fuse.it.crash.TestNode.NODE1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,23 +17,29 @@ import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
 import org.jpmxcfs.fuse.it.crash.Procedure;
 import org.jpmxcfs.fuse.it.crash.Procedure.Step;
+import org.jpmxcfs.log.util.FileTree;
 
 /** A crash at any moment of a command that changes the data directory of a single node. */
 final class CommandCrashIT extends CrashTests {
     private static final String PASSWORD = "hunter2hunter2";
 
-    /** Stands in for the root directory, so that a restore leaves the test's machine alone. */
-    private static final String ROOT = "/var/lib/machine";
+    private static final String SETTINGS = ROOT + "/etc/default/jpmxcfs";
+    private static final String HOST_KEY = ROOT + "/etc/ssh/ssh_host_ed25519_key";
+    private static final String GRAPHS = ROOT + "/var/lib/rrdcached/db/pve2-node";
+    private static final String BACKUP = ROOT + "/root/node1.tgz";
+    private static final String UNPACKED = ROOT + "/root/unpacked";
 
     @Override
     protected List<Procedure> procedures() {
         return List.of(
                 repeatable("db import", CommandCrashIT::export, CommandCrashIT::importDatabase),
                 repeatable(
-                        "journal repair",
-                        CommandCrashIT::damageOldSegment,
-                        machine -> machine.run("journal", "repair", "--yes")),
-                repeatable("node restore", CommandCrashIT::backUp, CommandCrashIT::restore),
+                                "journal repair",
+                                CommandCrashIT::damageOldSegment,
+                                machine -> machine.run("journal", "repair", "--yes"))
+                        .saying("a record fails its checksum", "plan: replace entries"),
+                repeatable("node restore", CommandCrashIT::backUp, NodeSteps::restore)
+                        .comparing(CommandCrashIT::requireRestoredFiles),
                 Procedure.of(
                                 "a redaction",
                                 CommandCrashIT::leakPassword,
@@ -40,11 +48,26 @@ final class CommandCrashIT extends CrashTests {
                         .comparing(CommandCrashIT::requireNoLeak));
     }
 
+    @Override
+    protected List<Procedure> rareProcedures() {
+        Step backUp = CommandCrashIT::replaceBackup;
+        return List.of(
+                Procedure.of("node backup", CommandCrashIT::writeOlderBackup, backUp)
+                        .recoveredBy(backUp.then(CrashMachine::start))
+                        .durable()
+                        .comparing(CommandCrashIT::requireBothBackups),
+                repeatable("node restore --into", CommandCrashIT::backUp, CommandCrashIT::unpack)
+                        .comparing(CommandCrashIT::requireUnpacked),
+                repeatable("node rename", CommandCrashIT::nameMachine, CommandCrashIT::rename)
+                        .comparing(CommandCrashIT::requireRenamed));
+    }
+
     /** A command on a stopped node, which the administrator runs again after the crash. */
     private static Procedure repeatable(String name, Step preparation, Step command) {
         Step createNode = NodeSteps::createNode;
         return Procedure.of(name, createNode.then(preparation), command)
-                .recoveredBy(command.then(CrashMachine::start));
+                .recoveredBy(command.then(CrashMachine::start))
+                .durable();
     }
 
     private static void export(CrashMachine machine) throws Exception {
@@ -73,28 +96,75 @@ final class CommandCrashIT extends CrashTests {
         NodeSteps.damageEntryOf(segment);
     }
 
+    /** The backup has several segments, a file that is edited later, and a lost directory. */
     private static void backUp(CrashMachine machine) throws Exception {
-        Files.createDirectory(machine.file(ROOT));
-        machine.run(
-                "node",
-                "backup",
-                machine.outside("backup").toString(),
-                "--unencrypted",
-                "--with-history",
-                "--root=" + ROOT,
-                NODE1.dataDirOption());
+        NodeSteps.runOnce(machine, "second.cfg");
+        NodeSteps.runOnce(machine, "third.cfg");
+        writeOnMachine(machine, SETTINGS, "# saved\n");
+        writeOnMachine(machine, HOST_KEY, "the key\n");
+        NodeSteps.backUp(machine);
+        writeOnMachine(machine, SETTINGS, "# edited\n");
+        FileTree.delete(machine.file(HOST_KEY).getParent());
         writeAfterBackup(machine);
     }
 
-    private static void restore(CrashMachine machine) throws Exception {
-        machine.run(
-                "node",
-                "restore",
-                machine.outside("backup").toString(),
-                "--yes",
-                "--no-start",
-                "--root=" + ROOT,
-                NODE1.dataDirOption());
+    private static void writeOnMachine(CrashMachine machine, String path, String content)
+            throws IOException {
+        Files.createDirectories(machine.file(path).getParent());
+        Files.writeString(machine.file(path), content);
+    }
+
+    private static String requireRestoredFiles(CrashMachine machine) throws IOException {
+        assertEquals("# saved\n", Files.readString(machine.file(SETTINGS)));
+        assertEquals("the key\n", Files.readString(machine.file(HOST_KEY)));
+        return NodeSteps.requireCopy(machine, ROOT, "# edited\n");
+    }
+
+    /** A node without guests keeps the file that its backup replaces. */
+    private static void writeOlderBackup(CrashMachine machine) throws Exception {
+        NodeSteps.runOnce(machine, "saved.cfg");
+        writeOnMachine(machine, BACKUP, "an older backup\n");
+    }
+
+    private static void replaceBackup(CrashMachine machine) throws Exception {
+        NodeSteps.runOnMachine(machine, "backup", BACKUP, "--unencrypted", "--exec=cat >/dev/null");
+    }
+
+    private static String requireBothBackups(CrashMachine machine) throws Exception {
+        NodeSteps.runOnMachine(machine, "restore", BACKUP, "--dry-run");
+        return NodeSteps.requireCopy(machine, ROOT, "an older backup\n");
+    }
+
+    private static void unpack(CrashMachine machine) throws Exception {
+        if (Files.notExists(machine.file(UNPACKED))) {
+            machine.run(
+                    "node", "restore", machine.outside("backup").toString(), "--into=" + UNPACKED);
+        }
+    }
+
+    private static String requireUnpacked(CrashMachine machine) throws Exception {
+        machine.run("journal", "verify", "--data-dir=" + UNPACKED);
+        return NodeSteps.requireCopy(machine, UNPACKED, "the key\n");
+    }
+
+    private static void nameMachine(CrashMachine machine) throws Exception {
+        machine.start();
+        Files.writeString(
+                machine.served(NODE1, "storage.cfg"), "dir: a\n\tpath /a\n\tnodes node1\n");
+        machine.stop();
+        machine.withdrawPromises(); // the guest moves
+        writeOnMachine(machine, ROOT + "/etc/hostname", "node1\n");
+        writeOnMachine(machine, GRAPHS + "/node1", "samples\n");
+    }
+
+    private static void rename(CrashMachine machine) throws Exception {
+        NodeSteps.runOnMachine(machine, "rename", "node1", "berlin", "--yes");
+    }
+
+    private static String requireRenamed(CrashMachine machine) throws IOException {
+        assertEquals("berlin\n", Files.readString(machine.file(ROOT + "/etc/hostname")));
+        assertEquals("samples\n", Files.readString(machine.file(GRAPHS + "/berlin")));
+        return NodeSteps.requireCopy(machine, ROOT, "node1\n");
     }
 
     private static void leakPassword(CrashMachine machine) throws Exception {
@@ -104,6 +174,7 @@ final class CommandCrashIT extends CrashTests {
         Files.writeString(machine.served(NODE1, "storage.cfg"), "\n");
         NodeSteps.awaitAudit(machine, NODE1);
         machine.stop();
+        Files.writeString(machine.data().dailyMail(), "{\"findings\": [\"" + PASSWORD + "\"]}");
         Files.writeString(machine.outside("password"), PASSWORD + "\n");
     }
 

@@ -5,14 +5,17 @@ import static org.jpmxcfs.fuse.it.crash.TestNode.NODE2;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.history.view.ReleasedData;
+import org.jpmxcfs.fuse.it.crash.CallFailure;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashSearch.Reach;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
 import org.jpmxcfs.fuse.it.crash.Procedure;
 import org.jpmxcfs.fuse.it.crash.Procedure.Step;
+import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +49,9 @@ final class DaemonCrashIT extends CrashTests {
         procedures.add(
                 Procedure.of("a start after a kill", NodeSteps::createNode, DaemonCrashIT::kill));
         procedures.add(
+                Procedure.of("a disk error", NodeSteps::createNode, DaemonCrashIT::failAndRestart)
+                        .saying("Input/output error"));
+        procedures.add(
                 Procedure.of(
                                 "new segments, checkpoints and retention",
                                 DaemonCrashIT::fillHistory,
@@ -69,6 +75,18 @@ final class DaemonCrashIT extends CrashTests {
                             .endingReadOnly());
         }
         return procedures;
+    }
+
+    @Override
+    protected List<Procedure> rareProcedures() {
+        Step create = NodeSteps::createNode;
+        return List.of(
+                Procedure.of("a journal on ZFS", create, DaemonCrashIT::writeAsOnZfs),
+                Procedure.of("a deleted open segment", create, DaemonCrashIT::deleteOpenSegment),
+                Procedure.of(
+                        "many segments",
+                        create.then(DaemonCrashIT::restartOften),
+                        DaemonCrashIT::listSegments));
     }
 
     @Test
@@ -96,6 +114,47 @@ final class DaemonCrashIT extends CrashTests {
         NodeSteps.runUntilKill(machine);
         machine.start();
         machine.saveAndSync("after-kill.cfg");
+    }
+
+    /** The later file is synced only if the start has copied the segment that the disk lacks. */
+    private static void failAndRestart(CrashMachine machine) throws Exception {
+        machine.start();
+        machine.saveAndSync("before-error.cfg");
+        // The open segment has lost the name under which it was created.
+        machine.inject(CallFailure.ofSync(".*[.]cq4( [(]deleted[)])?"));
+        machine.failToSave("refused.cfg");
+        Path mark = machine.data().journal().resolve(".failed");
+        Until.holds("the journal is marked as failed", () -> Files.exists(mark));
+        machine.kill();
+        machine.start();
+        machine.saveAndSync("after-error.cfg");
+    }
+
+    private static void writeAsOnZfs(CrashMachine machine) throws Exception {
+        machine.startAsOnZfs();
+        machine.saveAndSync("synced.cfg");
+        machine.save("last.cfg");
+        machine.stop();
+    }
+
+    private static void deleteOpenSegment(CrashMachine machine) throws Exception {
+        machine.start();
+        Files.delete(DamagedFiles.newest(machine.data().path()));
+        machine.saveAndSync("synced.cfg");
+    }
+
+    /** Leaves more ended segments than a journal compresses without listing their starts. */
+    private static void restartOften(CrashMachine machine) throws Exception {
+        for (int i = 0; i < 17; i++) {
+            NodeSteps.runOnce(machine, "run" + i + ".cfg");
+        }
+    }
+
+    private static void listSegments(CrashMachine machine) throws Exception {
+        machine.start();
+        Path list = machine.data().journal().resolve(".starts");
+        Until.holdsWithin(
+                CrashMachine.READY_WITHIN, () -> list + " exists", () -> Files.exists(list));
     }
 
     private static void fillHistory(CrashMachine machine) throws Exception {

@@ -3,9 +3,11 @@ package org.jpmxcfs.fuse.data;
 import static org.jpmxcfs.fuse.data.NodeSteps.ADDRESS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jpmxcfs.fuse.it.crash.CallFailure;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
 import org.jpmxcfs.fuse.it.crash.Procedure;
@@ -17,6 +19,10 @@ import org.jpmxcfs.log.Prerequisites;
 
 /** A crash at any moment of what the only member of a cluster and its administrator do. */
 final class MemberCrashIT extends CrashTests {
+    private static final String FOREIGN_CONF =
+            new String(StartedNode.conf("other1", "other2"), StandardCharsets.UTF_8)
+                    .replace("home", "other");
+
     @Override
     protected List<Procedure> procedures() {
         Step start = CrashMachine::start;
@@ -29,13 +35,23 @@ final class MemberCrashIT extends CrashTests {
         Step toRaft = machine -> switchTo(machine, "raft");
         return List.of(
                 Procedure.of("cluster create", NodeSteps::createNode, create.then(start))
-                        .recoveredBy(create.then(start)),
+                        .recoveredBy(create.then(start))
+                        .durable(),
                 Procedure.of("a member's restart and stop", member, MemberCrashIT::restartAndStop),
-                Procedure.of("a member's hand edit", member.then(MemberCrashIT::edit), start),
+                Procedure.of("a member's hand edit", member.then(MemberCrashIT::edit), start)
+                        .saying("was changed by another program", "rebuilt from the journal"),
                 Procedure.of("a member's deleted file", member, MemberCrashIT::deleteAuthority)
                         .recoveredBy(MemberCrashIT::restoreAuthority),
-                Procedure.of("cluster leave", member, leave).recoveredBy(leave.then(start)),
-                Procedure.of("cluster recover", member, recover).recoveredBy(recover.then(start)),
+                Procedure.of(
+                        "a member's full disk",
+                        member.then(MemberCrashIT::fillDisk),
+                        machine -> NodeSteps.runOnce(machine, "full.cfg")),
+                Procedure.of("cluster leave", member, leave)
+                        .recoveredBy(leave.then(start))
+                        .durable(),
+                Procedure.of("cluster recover", member, recover)
+                        .recoveredBy(recover.then(start))
+                        .durable(),
                 Procedure.of("the switch to Corosync", besideCorosync, toCorosync)
                         .recoveredBy(toCorosync),
                 Procedure.of(
@@ -43,6 +59,45 @@ final class MemberCrashIT extends CrashTests {
                                 besideCorosync.then(toCorosync).then(CrashMachine::stop),
                                 toRaft)
                         .recoveredBy(toRaft));
+    }
+
+    @Override
+    protected List<Procedure> rareProcedures() {
+        Step start = CrashMachine::start;
+        Step member = MemberCrashIT::createMember;
+        Step clear = CrashMachine::clearOptions;
+        Step alone = CrashMachine::serveAlone;
+        Step restore = machine -> NodeSteps.restore(machine, "--new-cluster=other");
+        return List.of(
+                Procedure.of("a member that serves alone", member, alone.then(start))
+                        .recoveredBy(clear.then(NodeSteps::leaveCluster).then(start)),
+                Procedure.of(
+                                "a member beside another cluster's file",
+                                member.then(MemberCrashIT::writeForeignConf),
+                                start)
+                        .saying("may belong to another cluster")
+                        .comparing(
+                                machine ->
+                                        NodeSteps.requireCopy(
+                                                machine, "/etc/corosync", FOREIGN_CONF)),
+                Procedure.of(
+                                "a member's restore as a new cluster",
+                                member.then(NodeSteps::backUp),
+                                restore)
+                        .recoveredBy(restore.then(start))
+                        .durable());
+    }
+
+    private static void writeForeignConf(CrashMachine machine) throws Exception {
+        Files.writeString(machine.file("/etc/corosync/corosync.conf"), FOREIGN_CONF);
+    }
+
+    /** The mark has a second name in a backup, and a crash has interrupted an earlier exchange. */
+    private static void fillDisk(CrashMachine machine) throws Exception {
+        Path mark = machine.data().mark();
+        Files.createLink(machine.file("/var/lib/mark-in-backup"), mark);
+        Files.move(Path.of(mark + ".spare2"), Path.of(mark + ".replaced"));
+        machine.inject(CallFailure.ofCreation(".*/mark[.]json[.]new"));
     }
 
     private static void createMember(CrashMachine machine) throws Exception {

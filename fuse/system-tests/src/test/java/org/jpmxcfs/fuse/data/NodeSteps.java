@@ -3,10 +3,13 @@ package org.jpmxcfs.fuse.data;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.TestNode;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -18,6 +21,9 @@ import org.jpmxcfs.log.util.FileTree;
 final class NodeSteps {
     static final String GUEST = "nodes/node1/qemu-server/100.conf";
     static final String ADDRESS = "--address=" + CrashMachine.ADDRESS;
+
+    /** Stands in for the root directory, so that a command leaves the test's machine alone. */
+    static final String ROOT = "/var/lib/machine";
 
     private NodeSteps() {}
 
@@ -112,6 +118,49 @@ final class NodeSteps {
     static void damageEntryOf(Path segment) throws IOException {
         List<DamagedFiles.Stored> entries = DamagedFiles.entries(segment);
         DamagedFiles.flip(segment, entries.get(entries.size() - 2).at() + 40);
+    }
+
+    static void backUp(CrashMachine machine) throws Exception {
+        Files.createDirectories(machine.file(ROOT));
+        runOnMachine(
+                machine,
+                "backup",
+                machine.outside("backup").toString(),
+                "--unencrypted",
+                "--with-history");
+    }
+
+    static void restore(CrashMachine machine, String... options) throws Exception {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "restore",
+                                machine.outside("backup").toString(),
+                                "--yes",
+                                "--no-start"));
+        words.addAll(List.of(options));
+        runOnMachine(machine, words.toArray(String[]::new));
+    }
+
+    /** Runs a subcommand of {@code node} with the files in {@link #ROOT}. */
+    static void runOnMachine(CrashMachine machine, String... words) throws Exception {
+        List<String> command = new ArrayList<>(List.of("node"));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--root=" + ROOT, TestNode.NODE1.dataDirOption()));
+        machine.run(command.toArray(String[]::new));
+    }
+
+    /** A probe for a replaced file: some file below a directory has its content. */
+    static String requireCopy(CrashMachine machine, String directory, String content)
+            throws IOException {
+        List<String> contents = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(machine.file(directory))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                contents.add(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        assertTrue(contents.contains(content), () -> directory + " has no copy of: " + content);
+        return content;
     }
 
     /** Runs a command, which may refuse with a text that says that its work is done. */

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
 import static org.jpmxcfs.fuse.data.NodeSteps.GUEST;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,11 +11,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jpmxcfs.fuse.it.crash.CallFailure;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
 import org.jpmxcfs.fuse.it.crash.Procedure;
 import org.jpmxcfs.fuse.it.crash.Procedure.Step;
 import org.jpmxcfs.fuse.it.crash.TestNode;
+import org.jpmxcfs.fuse.machine.ReportPosition;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.util.FileTree;
@@ -25,6 +28,7 @@ import org.jpmxcfs.materializer.tree.Attributes;
 /** A crash at any moment of a start, in each case of docs/internals/start-up.md. */
 final class StartCrashIT extends CrashTests {
     private static final String HOST_CONF = "/etc/corosync/corosync.conf";
+    private static final long REPORTED_INDEX = 1_000;
 
     /**
      * What a start must preserve besides the files.
@@ -53,29 +57,58 @@ final class StartCrashIT extends CrashTests {
         return List.of(
                 start("a new node with the machine's file", alone.then(this::deleteData))
                         .endingReadOnly(),
-                start("an exported database", this::keepOnlyExport),
-                start("a database of pmxcfs", this::keepOnlyDatabaseOfPmxcfs),
-                start("a database that pmxcfs has changed", StartCrashIT::changeAsPmxcfs),
-                start("a hand edit", withOthers.then(edit)),
-                start("a missing database", deleteDatabase),
+                start("an exported database", this::keepOnlyExport)
+                        .saying("There is no journal beside"),
+                start("a database of pmxcfs", this::keepOnlyDatabaseOfPmxcfs)
+                        .saying("There is no journal beside"),
+                start("a database that pmxcfs has changed", StartCrashIT::changeAsPmxcfs)
+                        .saying("was changed by another program: 1 changed, 0 added, 0 removed"),
+                start("a hand edit", withOthers.then(edit))
+                        .saying("was changed by another program: 1 changed, 0 added, 0 removed"),
+                start("a missing database", deleteDatabase)
+                        .saying("was missing", "rebuilt from the journal", "nothing is lost"),
                 start(
                                 "a missing database of a node that joins",
                                 withOthers
                                         .then(deleteDatabase)
                                         .then(CrashMachine::withdrawPromises))
+                        .saying("starts with a new tree", "'jpmxcfs node adopt'")
                         .endingReadOnly(),
-                start("a missing database of a node that left", StartCrashIT::leaveOthers),
-                start("an older database", StartCrashIT::putOlderCopyBack),
-                start("an older database after a kill", StartCrashIT::putOlderCopyBackAfterKill),
-                start("an unreadable database", m -> Files.writeString(m.data().database(), "x")),
-                start("a damaged row after a kill", StartCrashIT::damageRowAfterKill),
-                start("a missing journal", this::deleteJournal),
+                start("a missing database of a node that left", StartCrashIT::leaveOthers)
+                        .saying("starts with a new tree"),
+                start("an older database", StartCrashIT::putOlderCopyBack)
+                        .saying("was replaced by an older copy: 0 changed, 0 added, 1 removed"),
+                start("an older database after a kill", StartCrashIT::putOlderCopyBackAfterKill)
+                        .saying("was replaced by an older copy: 0 changed, 0 added, 2 removed"),
+                start("an unreadable database", m -> Files.writeString(m.data().database(), "x"))
+                        .saying("cannot be read", "rebuilt from the journal", "nothing is lost"),
+                start("a log that cannot be folded", StartCrashIT::destroyDatabaseAfterKill)
+                        .saying("rebuilt from the journal"),
+                start("a damaged row after a kill", StartCrashIT::damageRowAfterKill)
+                        .saying("was damaged", "rebuilt from the journal"),
+                start("a missing journal", this::deleteJournal)
+                        .saying("There is no journal beside"),
                 start("a damaged journal", this::damageJournal)
+                        .saying("a record fails its checksum", "no change is missing in that tree")
                         .recoveredBy(StartCrashIT::startAndRepair),
-                start("a missing middle segment", this::loseMiddleSegment),
-                start("a missing newest segment", StartCrashIT::loseNewestSegment),
-                start("an unpacked backup", StartCrashIT::unpackBackup),
-                start("half an entry", StartCrashIT::leaveHalfAnEntry));
+                start("a missing middle segment", this::loseMiddleSegment)
+                        .saying(
+                                "the segment before this file is missing",
+                                "by a gap in the history"),
+                start("a missing newest segment", StartCrashIT::loseNewestSegment)
+                        .saying("was newer than the damaged journal"),
+                start("an unpacked backup", StartCrashIT::unpackBackup)
+                        .saying("truncate the journal after entry", "are lost"),
+                start("half an entry", StartCrashIT::leaveHalfAnEntry)
+                        .saying("after a power failure, the journal continues after entry"));
+    }
+
+    @Override
+    protected List<Procedure> rareProcedures() {
+        return List.of(
+                start("an observer's history on another disk", StartCrashIT::giveHistoryToObserver),
+                start("a report of entries that the journal lacks", StartCrashIT::reportTooFar)
+                        .comparing(StartCrashIT::requireRewoundReport));
     }
 
     /** A start of a node that has a guest, and whose files were changed since its stop. */
@@ -161,6 +194,40 @@ final class StartCrashIT extends CrashTests {
         Path database = machine.data().database();
         String bytes = Files.readString(database, StandardCharsets.ISO_8859_1);
         DamagedFiles.flip(database, bytes.lastIndexOf("content of " + GUEST));
+    }
+
+    /** The log has the newest pages, but lacks the first one. */
+    private static void destroyDatabaseAfterKill(CrashMachine machine) throws Exception {
+        NodeSteps.runUntilKill(machine);
+        Files.writeString(machine.data().database(), "nothing that SQLite could read");
+    }
+
+    private static void giveHistoryToObserver(CrashMachine machine) throws IOException {
+        Path observed = Files.createDirectories(machine.file(TestNode.OBSERVER.dataDir()));
+        for (Path file : machine.data().historyFiles()) {
+            if (Files.exists(file)) {
+                Files.move(file, observed.resolve(file.getFileName()));
+            }
+        }
+        machine.inject(CallFailure.ofRename(TestNode.OBSERVER.dataDir() + "/journal"));
+    }
+
+    private static void reportTooFar(CrashMachine machine) throws IOException {
+        String journal =
+                DatabasePosition.of(machine.data().database())
+                        .orElseThrow()
+                        .journalId()
+                        .orElseThrow()
+                        .toString();
+        Files.write(
+                machine.data().syslogPosition(),
+                new ReportPosition(journal, REPORTED_INDEX, List.of(), 0).toBytes());
+    }
+
+    private static String requireRewoundReport(CrashMachine machine) throws IOException {
+        long index = ReportPosition.read(machine.data().syslogPosition()).orElseThrow().index();
+        assertTrue(index < REPORTED_INDEX);
+        return "rewound";
     }
 
     private void deleteJournal(CrashMachine machine) throws IOException {

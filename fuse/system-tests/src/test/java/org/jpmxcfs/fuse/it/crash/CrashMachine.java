@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.it.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -82,6 +84,11 @@ public final class CrashMachine implements AutoCloseable {
         flushEarly();
     }
 
+    /** Lets later starts in the steps serve alone. */
+    public void serveAlone() {
+        options.add("--local");
+    }
+
     public void clearOptions() {
         options.clear();
     }
@@ -115,6 +122,11 @@ public final class CrashMachine implements AutoCloseable {
     /** Starts the machine's own node as a process, which can be killed. */
     public void startProcess() throws IOException {
         mount(TestNode.NODE1, List.of());
+    }
+
+    /** Starts the machine's own node as a process that writes its journal as on ZFS and btrfs. */
+    public void startAsOnZfs() throws IOException {
+        mount(TestNode.NODE1, List.of("env", "JAVA_TOOL_OPTIONS=-Djpmxcfs.journal.plain=true"));
     }
 
     /** Starts the machine's own node as the service. Its stop is then part of a restart. */
@@ -283,6 +295,24 @@ public final class CrashMachine implements AutoCloseable {
         recorder.noteSync();
     }
 
+    /** Writes a file with {@code fsync}, which must fail. The file may exist afterwards. */
+    public void failToSave(String path) {
+        interruptibleFiles.add(path);
+        Path file = served(TestNode.NODE1, path);
+        assertThrows(
+                IOException.class,
+                () -> {
+                    try (FileChannel written = FileChannel.open(Files.writeString(file, path))) {
+                        written.force(true);
+                    }
+                });
+    }
+
+    /** Lets calls of the traced programs fail. It replaces an earlier failure. */
+    public void inject(CallFailure failure) {
+        recorder.inject(failure);
+    }
+
     /** Rewrites a file as HA does, without a promise, until the journal has grown by some bytes. */
     public void churn(TestNode node, int bytes) throws IOException {
         String path = "status";
@@ -340,8 +370,16 @@ public final class CrashMachine implements AutoCloseable {
         recorder.syncAll();
     }
 
-    /** Runs the steps of a prepared procedure, and returns all states that a crash leaves. */
-    List<CrashState> record(Procedure procedure) throws Exception {
+    /**
+     * The states of a procedure.
+     *
+     * @param states all that a crash in its steps leaves
+     * @param end what a kill leaves right after them
+     */
+    record Recording(List<CrashState> states, CrashState end) {}
+
+    /** Runs the steps of a prepared procedure. */
+    Recording record(Procedure procedure) throws Exception {
         recorder.begin((moment, disk) -> true);
         isInSteps = true;
         try {
@@ -349,10 +387,11 @@ public final class CrashMachine implements AutoCloseable {
         } finally {
             isInSteps = false;
         }
-        List<CrashState> states = recorder.end();
+        Recording recording = new Recording(recorder.end(), recorder.present("anything else"));
         stop();
         tracer.requireNoFailure();
-        return states;
+        assertFalse(recorder.hasPendingFailure(), "the call that should fail was not made");
+        return recording;
     }
 
     /** Ends all nodes, whatever their state is. */

@@ -26,6 +26,7 @@ final class CrashRecorder implements Tracer.Listener {
     private final Path bootIdFile;
     private final Map<CrashState.Key, CrashState> states = new LinkedHashMap<>();
     private Optional<Choice> choice = Optional.empty(); // present from begin to end
+    private Optional<CallFailure> failure = Optional.empty();
     private Map<String, String> acknowledged = Map.of();
     private Map<String, String> synced = Map.of();
 
@@ -49,14 +50,30 @@ final class CrashRecorder implements Tracer.Listener {
     }
 
     @Override
-    public synchronized void beforeCall(String call, long inode, String path) throws IOException {
+    public synchronized int beforeCall(String call, long inode, String path) throws IOException {
+        Optional<CallFailure> due = failure.filter(planned -> planned.hits(call, path));
+        if (due.isPresent() && !due.get().isLasting()) {
+            failure = Optional.empty();
+        }
         Optional<String> name = choice.flatMap(recording -> TracedDisk.nameOf(path));
         if (name.isPresent()) {
             keep(call + " " + name.get());
-            if (call.equals("sync")) {
+            if (call.equals("sync") && due.isPresent()) {
+                disk.failSync(inode);
+            } else if (call.equals("sync")) {
                 disk.sync(inode);
             }
         }
+        return due.map(CallFailure::errno).orElse(0);
+    }
+
+    synchronized void inject(CallFailure planned) {
+        failure = Optional.of(planned);
+    }
+
+    /** Whether a single failure still waits for its call. */
+    synchronized boolean hasPendingFailure() {
+        return failure.filter(planned -> !planned.isLasting()).isPresent();
     }
 
     /** Promises that a file of the tree survives a kill. */
@@ -110,6 +127,7 @@ final class CrashRecorder implements Tracer.Listener {
     /** Empties the disk. */
     synchronized void reset() throws IOException {
         end(); // that of failed steps
+        failure = Optional.empty();
         disk.restore(TracedDisk.State.EMPTY);
         changeBootId();
         withdrawPromises();

@@ -70,11 +70,18 @@ public final class CrashSearch implements AutoCloseable {
     public void run(Procedure procedure, Reach reach) throws Exception {
         machine.prepare(procedure);
         long logPosition = machine.programs().logPosition();
-        List<CrashState> states = machine.record(procedure);
+        CrashMachine.Recording recording = machine.record(procedure);
+        List<CrashState> states = recording.states();
         assertFalse(states.isEmpty(), "the tracer has seen no call");
         RecoveryCheck check = new RecoveryCheck(machine, procedure, logPosition);
 
         List<String> failures = new ArrayList<>();
+        if (procedure.isDurable()) {
+            // A repeated command would hide a missing sync.
+            CrashState end = recording.end().withoutPower(Crash.POWER_FAILURE_WITH_OLD_NAMES);
+            check(check, end, CrashMachine::start, Optional.empty(), "", failures);
+        }
+        Procedure.Step recovery = procedure.recovery();
         List<CrashState> chosen = choose(states, reach);
         int secondCount = 0;
         for (int i = 0; i < chosen.size() && failures.size() < FAILURES_MAX; i++) {
@@ -83,11 +90,11 @@ public final class CrashSearch implements AutoCloseable {
                     i < reach.tracedRecoveryCount
                             ? Optional.of(secondCrashes(first))
                             : Optional.empty();
-            List<CrashState> seconds = check(check, first, choice, "", failures);
+            List<CrashState> seconds = check(check, first, recovery, choice, "", failures);
             for (CrashState second : seconds) {
                 if (failures.size() < FAILURES_MAX) {
                     secondCount++;
-                    check(check, second, Optional.empty(), first + ", then ", failures);
+                    check(check, second, recovery, Optional.empty(), first + ", then ", failures);
                 }
             }
         }
@@ -140,13 +147,14 @@ public final class CrashSearch implements AutoCloseable {
     private List<CrashState> check(
             RecoveryCheck check,
             CrashState state,
+            Procedure.Step recovery,
             Optional<CrashRecorder.Choice> secondCrashes,
             String earlierCrash,
             List<String> failures)
             throws Exception {
         long logPosition = machine.programs().logPosition();
         try {
-            return check.run(state, secondCrashes);
+            return check.run(state, recovery, secondCrashes);
         } catch (AssertionError | IOException e) {
             Path copy = Files.createTempDirectory(failedStates, "state");
             state.disk().visible().writeTo(copy);

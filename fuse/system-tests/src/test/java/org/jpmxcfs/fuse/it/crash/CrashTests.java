@@ -23,9 +23,22 @@ public abstract class CrashTests {
 
     protected abstract List<Procedure> procedures();
 
-    Stream<Procedure> chosenProcedures() {
+    /** Procedures that only the long tier runs. */
+    protected List<Procedure> rareProcedures() {
+        return List.of();
+    }
+
+    Stream<Procedure> usualProcedures() {
+        return chosen(procedures().stream());
+    }
+
+    Stream<Procedure> allProcedures() {
+        return chosen(Stream.concat(procedures().stream(), rareProcedures().stream()));
+    }
+
+    private static Stream<Procedure> chosen(Stream<Procedure> listed) {
         Pattern only = Pattern.compile(System.getProperty("crash.only", ""));
-        return procedures().stream().filter(procedure -> only.matcher(procedure.name()).find());
+        return listed.filter(procedure -> only.matcher(procedure.name()).find());
     }
 
     protected final void check(Procedure procedure, Reach reach) throws Exception {
@@ -36,7 +49,7 @@ public abstract class CrashTests {
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("chosenProcedures")
+    @MethodSource("usualProcedures")
     void shouldRecoverFromASampleOfStates(Procedure procedure) throws Exception {
         check(procedure, Reach.SAMPLE);
     }
@@ -44,7 +57,7 @@ public abstract class CrashTests {
     @Tag("long")
     @Timeout(value = 90, unit = TimeUnit.MINUTES)
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("chosenProcedures")
+    @MethodSource("allProcedures")
     void shouldRecoverFromEveryState(Procedure procedure) throws Exception {
         check(procedure, Reach.ALL);
     }

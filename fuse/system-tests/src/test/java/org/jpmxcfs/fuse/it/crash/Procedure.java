@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.it.crash;
 
+import java.util.List;
+
 /**
  * Something that a node or its administrator does, and what follows after a crash in it. Begin with
  * {@link #of}.
@@ -11,9 +13,18 @@ package org.jpmxcfs.fuse.it.crash;
  * @param isWritable whether the node takes writes after the recovery
  * @param probe reads what must equal that of an undisturbed run, besides the tree; the nodes have
  *     stopped by then
+ * @param messages texts that the program must print in an undisturbed run
+ * @param isDurable whether a mere start recovers from a power failure right after the steps
  */
 public record Procedure(
-        String name, Step preparation, Step steps, Step recovery, boolean isWritable, Probe probe) {
+        String name,
+        Step preparation,
+        Step steps,
+        Step recovery,
+        boolean isWritable,
+        Probe probe,
+        List<String> messages,
+        boolean isDurable) {
 
     @FunctionalInterface
     public interface Step {
@@ -37,20 +48,40 @@ public record Procedure(
     /** A procedure after whose crash the node is simply started. */
     public static Procedure of(String name, Step preparation, Step steps) {
         return new Procedure(
-                name, preparation, steps, CrashMachine::start, true, machine -> "nothing");
+                name,
+                preparation,
+                steps,
+                CrashMachine::start,
+                true,
+                machine -> "nothing",
+                List.of(),
+                false);
     }
 
     public Procedure recoveredBy(Step other) {
-        return new Procedure(name, preparation, steps, other, isWritable, probe);
+        return new Procedure(
+                name, preparation, steps, other, isWritable, probe, messages, isDurable);
     }
 
     /** The same for a node that has no quorum in the end. */
     public Procedure endingReadOnly() {
-        return new Procedure(name, preparation, steps, recovery, false, probe);
+        return new Procedure(name, preparation, steps, recovery, false, probe, messages, isDurable);
     }
 
     public Procedure comparing(Probe other) {
-        return new Procedure(name, preparation, steps, recovery, isWritable, other);
+        return new Procedure(
+                name, preparation, steps, recovery, isWritable, other, messages, isDurable);
+    }
+
+    /** The same for a procedure with a damage, which must state what the program says about it. */
+    public Procedure saying(String... texts) {
+        return new Procedure(
+                name, preparation, steps, recovery, isWritable, probe, List.of(texts), isDurable);
+    }
+
+    /** The same for a command that nobody repeats once it has reported success. */
+    public Procedure durable() {
+        return new Procedure(name, preparation, steps, recovery, isWritable, probe, messages, true);
     }
 
     @Override

@@ -2,18 +2,19 @@ package org.jpmxcfs.fuse.it.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -23,15 +24,16 @@ import org.jpmxcfs.fuse.testing.Until;
  * What must hold after the recovery from a crash in a procedure: the nodes run, take a write, and
  * have all promised files; {@code journal verify} passes; and tree, engine and the procedure's
  * probe are as after an undisturbed run. No message claims a damage or a lock, unless that run does
- * so.
+ * so. That run is checked too: it prints the procedure's messages, and reports no damage if the
+ * procedure states none.
  */
 final class RecoveryCheck {
     private static final String NEW_FILE = "written-after-the-crash";
 
+    private static final Pattern DAMAGE = Pattern.compile("[Dd]amage|corrupt|cannot be read");
+
     private static final Pattern CLAIM =
-            Pattern.compile(
-                    "damage|corrupt|cannot be read|older copy|another program|locked|in use"
-                            + "|another process");
+            Pattern.compile(DAMAGE + "|older copy|another program|locked|in use|another process");
 
     /** Keys, ids and the version of {@code corosync.conf} differ when a command is repeated. */
     private static final Pattern RANDOM = Pattern.compile("priv/.*|cluster-id|corosync[.]conf");
@@ -54,17 +56,25 @@ final class RecoveryCheck {
         this.machine = machine;
         this.procedure = procedure;
         procedure.recovery().on(machine);
+        String said = machine.programs().messagesSince(logPosition);
         trueClaims = claimsSince(logPosition);
         undisturbed = examineAndStop();
+        for (String text : procedure.messages()) {
+            assertTrue(said.contains(text), () -> "'" + text + "' is not in:\n" + said);
+        }
+        assertFalse(
+                procedure.messages().isEmpty() && DAMAGE.matcher(said).find(),
+                () -> "the procedure states no damage, but the program says:\n" + said);
     }
 
     /** Recovers from a state, and returns the chosen states of a crash in that recovery. */
-    List<CrashState> run(CrashState state, Optional<CrashRecorder.Choice> secondCrashes)
+    List<CrashState> run(
+            CrashState state, Procedure.Step recovery, Optional<CrashRecorder.Choice> secondCrashes)
             throws Exception {
         long logPosition = machine.programs().logPosition();
         machine.recorder().restore(state);
         secondCrashes.ifPresent(machine.recorder()::begin);
-        procedure.recovery().on(machine);
+        recovery.on(machine);
         List<CrashState> states = machine.recorder().end();
 
         assertEquals(undisturbed, examineAndStop());
@@ -78,7 +88,7 @@ final class RecoveryCheck {
         return new TreeSet<>(
                 CLAIM.matcher(machine.programs().messagesSince(logPosition))
                         .results()
-                        .map(MatchResult::group)
+                        .map(claim -> claim.group().toLowerCase(Locale.ROOT))
                         .toList());
     }
 

@@ -5,9 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -76,6 +78,9 @@ final class TracedDisk {
     /** The numbers that restored files have in {@link #durable}. tmpfs reuses no number. */
     private Map<Long, Long> formerInodes = Map.of();
 
+    /** Files with a failed sync. The kernel counts their pages as written, so no sync helps. */
+    private final Set<Long> failedInodes = new HashSet<>();
+
     /** The root is on a tmpfs, and has the directories of an {@code ObservedMachine}. */
     TracedDisk(Path root) {
         this.root = root;
@@ -101,7 +106,13 @@ final class TracedDisk {
     /** Notes the sync of a file or directory. */
     void sync(long inode) throws IOException {
         long number = formerInodes.getOrDefault(inode, inode);
-        durable = whenSteady(() -> durableAfterSync(number));
+        if (!failedInodes.contains(inode)) {
+            durable = whenSteady(() -> durableAfterSync(number));
+        }
+    }
+
+    void failSync(long inode) {
+        failedInodes.add(inode);
     }
 
     private DiskImage durableAfterSync(long number) throws IOException {

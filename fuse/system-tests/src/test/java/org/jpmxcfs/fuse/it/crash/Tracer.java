@@ -32,13 +32,13 @@ final class Tracer {
     @FunctionalInterface
     interface Listener {
         /**
-         * The call proceeds when this returns.
+         * Returns 0 to let the call proceed, or the errno with which it fails.
          *
          * @param call its name in {@code tracer.c}, such as {@code write} or {@code sync}
          * @param inode of its open file; 0 for a call on a name
          * @param path of its file on the machine; an open file may have another name by now
          */
-        void beforeCall(String call, long inode, String path) throws IOException;
+        int beforeCall(String call, long inode, String path) throws IOException;
     }
 
     private final Path program;
@@ -82,8 +82,7 @@ final class Tracer {
         try (BufferedReader calls = process.inputReader();
                 OutputStream answers = process.getOutputStream()) {
             for (String line = calls.readLine(); line != null; line = calls.readLine()) {
-                notifyListener(line);
-                answers.write('\n');
+                answers.write(notifyListener(line));
                 answers.flush();
             }
         } catch (IOException closed) {
@@ -91,12 +90,13 @@ final class Tracer {
         }
     }
 
-    private void notifyListener(String line) {
+    private int notifyListener(String line) {
         try {
             String[] fields = line.split(" ", 3);
-            listener.beforeCall(fields[0], Long.parseLong(fields[1]), fields[2]);
+            return listener.beforeCall(fields[0], Long.parseLong(fields[1]), fields[2]);
         } catch (IOException | RuntimeException | AssertionError e) {
             failure.compareAndSet(null, e);
+            return 0;
         }
     }
 }
