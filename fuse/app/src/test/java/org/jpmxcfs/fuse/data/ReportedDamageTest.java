@@ -165,14 +165,13 @@ class ReportedDamageTest {
     private long baseIndexAfter(Path copy, ThrowingConsumer<Runnable> runner) throws IOException {
         FileTree.delete(copy);
         DataDirectory copied = new DataDirectory(DirectoryCopy.EXACT.copy(directory, copy));
-        AtomicReference<Instant> now =
-                new AtomicReference<>(Instant.now().plus(Duration.ofDays(2)));
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
         History limits = new History(Duration.ofDays(1), 1 << 30);
         try (OpenStorage node = OpenStorage.of(copied, now::get, notice -> {});
                 Archive archive =
                         StoredNode.archiveOf(copied, node.journal(), node.materializer());
                 Retention retention = node.retention(limits, archive, now::get, node.peers())) {
-            now.set(now.get().plus(limits.steadyTime()));
+            now.set(now.get().plus(Duration.ofDays(2)));
             assertDoesNotThrow(
                     () -> runner.accept(() -> assertTrue(assertDoesNotThrow(retention::drop))));
             assertTrue(

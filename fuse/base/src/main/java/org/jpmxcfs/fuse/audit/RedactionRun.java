@@ -113,13 +113,14 @@ final class RedactionRun {
                 chain.remove(entries, ofContents, texts::from, ofTexts);
             }
             boolean isDone = journal.rewrite(sinceMillis, this::edit, pace);
-            removeFromStates(data, materializer);
+            boolean hasBase = removeFromStates(data, materializer);
             // After the journal, from which the archive may have copied entries meanwhile.
             return isDone
                             && edit(
                                     archive,
                                     (records, of) ->
                                             removeFromArchive(data, archive, records, of, pace))
+                            && hasBase
                     ? Result.DONE
                     : Result.INTERRUPTED;
         }
@@ -247,8 +248,10 @@ final class RedactionRun {
 
     /**
      * Each state has the cluster log of its time: the present one, the base, those of the index.
+     *
+     * @return false while a full disk has taken the base, since the next one may be in memory
      */
-    private void removeFromStates(DataDirectory data, Materializer materializer)
+    private boolean removeFromStates(DataDirectory data, Materializer materializer)
             throws IOException {
         materializer.baseLock().lock();
         try {
@@ -256,6 +259,7 @@ final class RedactionRun {
                 materializer.editLog(texts::from);
             }
             removeFromStates(data.journal(), data.base());
+            return data.base().toFile().exists();
         } finally {
             materializer.baseLock().unlock();
         }

@@ -7,13 +7,13 @@ import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FileTree;
 
 /**
- * The free space of a node's disk, and what the history may take of it. Three limits apply, from
- * the highest to the lowest:
+ * The free space of a node's disk. It limits what is derived from the history, but not the history.
+ * Three marks apply, from the highest to the lowest:
  *
  * <ol>
- *   <li>Retention deletes the oldest entries so that {@link #reserveBytes} stay free.
- *   <li>The view and the index stop growing halfway between the two other limits.
- *   <li>When the disk {@linkplain #isFull is full}, changes wait while the history is given up.
+ *   <li>A temporary view leaves {@link #reserveBytes} free.
+ *   <li>The view, the index and the archive stop growing halfway between the two other marks.
+ *   <li>When the disk {@linkplain #isFull is full}, changes wait while the view is deleted.
  * </ol>
  *
  * @param databaseBytes the size of {@code config.db}, and so about that of a new base
@@ -78,13 +78,9 @@ public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, lo
         return foreignBytes + WORKING_BYTES + databaseBytes;
     }
 
-    /** The same disk with some of its used space counted as free. */
-    public DiskLimits plusFree(long bytes) {
-        return new DiskLimits(totalBytes, freeBytes + bytes, databaseBytes, foreignBytes);
-    }
-
-    public long tenthBytes() {
-        return totalBytes / RESERVE_PART;
+    /** What is free beyond a {@linkplain #isFull full} disk; smaller figures are not exact. */
+    public long spareBytes() {
+        return Math.max(0, freeBytes - fullBytes());
     }
 
     /**
@@ -93,12 +89,17 @@ public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, lo
      */
     public long reserveBytes() {
         long advancingBytes = fullBytes() + WORKING_BYTES + 2 * databaseBytes;
-        return Math.max(advancingBytes, Math.min(RESERVE_BYTES_MAX, tenthBytes()));
+        return Math.max(advancingBytes, Math.min(RESERVE_BYTES_MAX, totalBytes / RESERVE_PART));
     }
 
     /** How much the view or the index may still write; 0 for nothing. */
     public long derivedBytesMax() {
         return Math.max(0, freeBytes - (reserveBytes() + fullBytes()) / 2);
+    }
+
+    /** Whether the two copies fit that a replay into a base writes. */
+    public boolean hasSpaceToAdvanceBase() {
+        return freeBytes > 2 * databaseBytes + WORKING_BYTES;
     }
 
     /** Whether a copy of the database fits without filling the disk for other programs. */

@@ -11,17 +11,29 @@ import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
  *
  * @param age entries younger than this are kept, at least a minute
  * @param bytes the most that the journal may take on the disk, at least 1 MiB
- * @param scarceBytes the most that it may take unless a tenth of the disk stays free
  * @param segmentBytesMax size at which a segment ends at the latest
- * @param isAgeExpected false if the user has named only a size, and so expects no certain age
+ * @param named the limits that the user has given; {@link #on} fills in the others
  */
-public record History(
-        Duration age, long bytes, long scarceBytes, long segmentBytesMax, boolean isAgeExpected) {
+public record History(Duration age, long bytes, long segmentBytesMax, Named named) {
     private static final long SEGMENT_BYTES_MAX = 64 << 20;
 
-    /** A year or 4 GiB; above 1 GiB a tenth of the disk stays free. */
+    /** A year or 4 GiB, for a data directory whose limits were never set. */
     public static final History DEFAULT =
-            new History(Duration.ofDays(365), 4L << 30, 1L << 30, SEGMENT_BYTES_MAX, true);
+            new History(Duration.ofDays(365), 4L << 30, SEGMENT_BYTES_MAX, Named.NONE);
+
+    /** The limits that {@code --history} names. */
+    public enum Named {
+        NONE,
+        AGE,
+        SIZE,
+        BOTH
+    }
+
+    /** A period of the wall clock in which the node has run, and the clock was not set. */
+    public record Run(long sinceMillis, long nowMillis) {
+        /** While the clock may be wrong, nothing is too old. */
+        public static final Run NONE = new Run(0, 0);
+    }
 
     private static final long BYTES_MIN = 1 << 20;
 
@@ -35,12 +47,15 @@ public record History(
 
     private static final Duration CLOCK_STEADY_MAX = Duration.ofHours(1);
 
+    /** Proxmox writes each day, so a node that begins no segment for longer was not running. */
+    private static final Duration PAUSE_MIN = Duration.ofDays(3);
+
     /** Segments of twelve hours in a year. Each start lists them and reads their beginnings. */
     private static final int SEGMENTS_MAX = 730;
 
-    /** A history that may take its whole size however large the disk is. */
+    /** Limits that the user has both named. */
     public History(Duration age, long bytes) {
-        this(age, bytes, bytes, SEGMENT_BYTES_MAX, true);
+        this(age, bytes, SEGMENT_BYTES_MAX, Named.BOTH);
     }
 
     public History {
@@ -54,13 +69,37 @@ public record History(
         }
     }
 
+    /** These limits, and an age that the user has named. */
     public History withAge(Duration other) {
-        return new History(other, bytes, scarceBytes, segmentBytesMax, true);
+        return new History(other, bytes, segmentBytesMax, hasNamedSize() ? Named.BOTH : Named.AGE);
     }
 
-    /** These limits, of which the user has named only the size. */
-    public History withOnlySizeNamed() {
-        return new History(age, bytes, scarceBytes, segmentBytesMax, false);
+    /** These limits, and a size that the user has named. */
+    public History withBytes(long other) {
+        return new History(age, other, segmentBytesMax, hasNamedAge() ? Named.BOTH : Named.SIZE);
+    }
+
+    private boolean hasNamedAge() {
+        return named == Named.AGE || named == Named.BOTH;
+    }
+
+    private boolean hasNamedSize() {
+        return named == Named.SIZE || named == Named.BOTH;
+    }
+
+    /** False if the user has set only a size, and so expects no certain age. */
+    public boolean isAgeExpected() {
+        boolean hasOwnSize = hasNamedSize() || bytes != DEFAULT.bytes;
+        return hasNamedAge() || !age.equals(DEFAULT.age) || !hasOwnSize;
+    }
+
+    /** These limits as far as they are named, and otherwise the former ones. */
+    public History after(History former) {
+        return new History(
+                hasNamedAge() ? age : former.age,
+                hasNamedSize() ? bytes : former.bytes,
+                segmentBytesMax,
+                named);
     }
 
     /** These limits, each raised to that of the others. */
@@ -68,9 +107,8 @@ public record History(
         return new History(
                 age.compareTo(others.age) < 0 ? others.age : age,
                 Math.max(bytes, others.bytes),
-                Math.max(scarceBytes, others.scarceBytes),
                 segmentBytesMax,
-                isAgeExpected);
+                named);
     }
 
     /** Whether the age or the size is lower than that of other limits. */
@@ -95,19 +133,22 @@ public record History(
         return Math.min(segmentBytesMax, bytes / SLACK);
     }
 
-    /** The same with segments that are small beside the free space of a disk. */
+    /**
+     * The limits for a data directory: the named ones, and otherwise its {@link StoredLimits}. The
+     * segments are small beside the free space of its disk.
+     */
     public History on(DataDirectory data) {
         if (!Files.exists(data.path())) {
             return this;
         }
+        History limits = after(StoredLimits.of(data));
         DiskLimits disk = DiskLimits.of(data, data.path());
         long part = (disk.freeBytes() - disk.foreignBytes()) / SLACK;
         return new History(
-                age,
-                bytes,
-                scarceBytes,
+                limits.age,
+                limits.bytes,
                 Math.min(SEGMENT_BYTES_MAX, Math.max(BYTES_MIN, part)),
-                isAgeExpected);
+                named);
     }
 
     /** Time after which a segment ends: a minute to an hour, or more in a long history. */
@@ -123,44 +164,56 @@ public record History(
         return part.compareTo(CLOCK_STEADY_MAX) < 0 ? part : CLOCK_STEADY_MAX;
     }
 
-    /** Index of the first entry to keep; a time of 0 keeps old entries. */
-    public long firstIndexToKeep(JournalStat journal, long nowMillis, long spaceBytes) {
-        return Math.max(firstYoung(journal, nowMillis), firstInSize(journal, bytesMax(spaceBytes)));
+    /** Index of the first entry to keep of a journal that may take so many bytes. */
+    public long firstIndexToKeep(JournalStat journal, Run run, long spaceBytes) {
+        return Math.max(firstYoung(journal, run), firstInSize(journal, bytesMax(spaceBytes)));
     }
 
-    /**
-     * How much a journal may take so that the reserve of its disk stays free. Above {@link
-     * #scarceBytes} a whole tenth of the disk does.
-     */
-    public long spaceBytes(JournalStat journal, DiskLimits disk) {
-        long availableBytes = journal.diskBytes() + disk.freeBytes();
-        long most = Math.max(0, availableBytes - disk.reserveBytes());
-        return Math.min(most, Math.max(scarceBytes, availableBytes - disk.tenthBytes()));
-    }
-
-    /** The most that the journal may take. A disk without space still leaves it two segments. */
+    /** The most that the journal may take. A large archive still leaves it two segments. */
     public long bytesMax(long spaceBytes) {
         return Math.min(bytes, Math.max(2 * segmentBytes(), spaceBytes));
     }
 
-    /** How much of the space the archive may take. The journal keeps an eighth, or all the rest. */
-    public long archiveBytesMax(long spaceBytes) {
-        long allBytes = Math.min(bytes, spaceBytes);
-        return allBytes - 2 * allBytes / SLACK;
+    /** How much the archive may take. The journal keeps an eighth, or all the rest. */
+    public long archiveBytesMax() {
+        return bytes - 2 * bytes / SLACK;
     }
 
     /** A segment is as old as its newest entry, just before the next segment. */
-    public long firstYoung(JournalStat journal, long nowMillis) {
+    public long firstYoung(JournalStat journal, Run run) {
         List<SegmentStat> segments = journal.segments();
-        long[] started = startedMillis(segments, nowMillis);
-        long limitMillis = nowMillis - age.toMillis();
-        long slackMillis = age.toMillis() / SLACK;
+        long[] ages = ageMillis(segments, run);
         int first = 0;
-        while (first + 1 < segments.size() && started[first + 1] <= limitMillis) {
+        while (first + 1 < segments.size() && ages[first + 1] >= age.toMillis()) {
             first++;
         }
-        boolean isWorthIt = started[0] <= limitMillis - slackMillis;
+        boolean isWorthIt = ages[0] >= age.toMillis() + age.toMillis() / SLACK;
         return isWorthIt ? segments.get(first).firstIndex() : journal.firstIndex();
+    }
+
+    /**
+     * For how long the node has run since each segment began. A long step from one segment to the
+     * next may be a wrong clock or a node that was off, so only its part within the run counts.
+     */
+    private long[] ageMillis(List<SegmentStat> segments, Run run) {
+        long stepMillisMax =
+                Math.max(
+                        2 * segmentMillis(),
+                        Math.min(PAUSE_MIN.toMillis(), age.toMillis() / SLACK));
+        long[] started = startedMillis(segments, run.nowMillis());
+        long[] ages = new long[started.length];
+        long endMillis = run.nowMillis();
+        long sumMillis = 0;
+        for (int i = started.length - 1; i >= 0; i--) {
+            long stepMillis = endMillis - started[i];
+            sumMillis +=
+                    stepMillis <= stepMillisMax
+                            ? stepMillis
+                            : Math.max(0, Math.min(stepMillis, endMillis - run.sinceMillis()));
+            ages[i] = sumMillis;
+            endMillis = started[i];
+        }
+        return ages;
     }
 
     /**
@@ -181,20 +234,10 @@ public record History(
         return started;
     }
 
-    /** Whether so many bytes make a size limit delete segments. */
-    public static boolean isNearlyFilled(long usedBytes, long bytesMax) {
-        return usedBytes > bytesMax - bytesMax / SLACK;
-    }
-
-    /** The size limit whose deletions leave about so many bytes. */
-    public static long limitThatKeeps(long keptBytes) {
-        return keptBytes * SLACK / (SLACK - FREE_AFTER_DROP);
-    }
-
     private long firstInSize(JournalStat journal, long bytesMax) {
         List<SegmentStat> segments = journal.segments();
         long left = journal.diskBytes();
-        if (!isNearlyFilled(left, bytesMax)) {
+        if (left <= bytesMax - bytesMax / SLACK) {
             return journal.firstIndex();
         }
         int first = 0;

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.retention;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.archive.StoppedException;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -10,10 +11,13 @@ import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.DiskSpace;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.Bridge;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.slf4j.Logger;
@@ -23,15 +27,25 @@ import org.slf4j.LoggerFactory;
  * Keeps the journal's base ahead of the entries that are deleted, so that base and journal always
  * give the whole state. Where no replay can do that, the present state becomes the base, and the
  * journal's history before it is lost. One thread.
+ *
+ * <p>A full disk has no space for the next base until the entries are deleted. That base is then a
+ * <em>draft</em> in memory, and the old one is deleted first. A crash before the draft is stored
+ * costs the journal's history, but no state: the database holds that.
  */
 final class BaseKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+    private static final Path MEMORY = Path.of("/dev/shm");
+
+    /** A place at which the journal may be cut: its deletion up to an entry frees so much. */
+    record Cut(long lastIndex, long freedBytes) {}
 
     private final DataDirectory data;
     private final Path base;
     private final ChronicleJournal journal;
     private final Materializer materializer;
     private boolean isGivenUp; // on a full disk, also by an earlier run
+    private volatile Path draft; // null without one
+    private boolean isDraftCovered; // the deletion of the entries frees its space, too
 
     BaseKeeper(DataDirectory data, ChronicleJournal journal, Materializer materializer) {
         this.data = data;
@@ -53,7 +67,7 @@ final class BaseKeeper {
         materializer.baseLock().lock();
         try {
             if (!hasBaseAt(index)) {
-                replayTo(index, shouldStop);
+                replayTo(base, base, index, shouldStop);
             }
         } catch (StoppedException e) {
             if (!mayWait.getAsBoolean()) {
@@ -77,20 +91,21 @@ final class BaseKeeper {
         return DatabasePosition.indexOf(base);
     }
 
-    private void replayTo(long index, BooleanSupplier shouldStop) throws IOException {
+    private void replayTo(Path from, Path to, long index, BooleanSupplier shouldStop)
+            throws IOException {
         // No later replay could notice it.
         if (index >= journal.firstIndex() && Bridge.isTornBefore(journal, index + 1)) {
             throw Bridge.tornAt(index + 1);
         }
         ProgressListener progress = StoppedException.when(shouldStop);
         try {
-            DatabaseRebuild.run(base, base, journal, journal.id(), index, progress);
+            DatabaseRebuild.run(from, to, journal, journal.id(), index, progress);
         } catch (StoreException e) {
             if (e.reason() != StoreException.Reason.DAMAGED) {
                 throw e;
             }
             // SQLite reports a single failed read as damage, for which the caller gives up history.
-            DatabaseRebuild.run(base, base, journal, journal.id(), index, progress);
+            DatabaseRebuild.run(from, to, journal, journal.id(), index, progress);
         }
     }
 
@@ -108,34 +123,152 @@ final class BaseKeeper {
      * Writes a base again that a full disk has cost. A replay would take its absence for damage.
      */
     void renewIfGivenUp() throws IOException {
-        if (isGivenUp) {
+        storeDraft();
+        if (isGivenUp && draft == null) {
             isGivenUp = Files.notExists(base) && !tryToRenewBase();
         }
     }
 
-    /** Writes the database if the disk has space for it. */
-    void tryToFlush() throws IOException {
-        tryToWrite(materializer::flush);
+    /** Writes the database; false if the disk has no space for that. */
+    boolean tryToFlush() throws IOException {
+        return tryToWrite(materializer::flush);
     }
 
+    /** About how much space the next write of the database needs, with its write-ahead log. */
+    long flushBytes() {
+        return 2 * materializer.tree().pendingBytes();
+    }
+
+    /** The last entry that the database holds. */
+    long flushedIndex() {
+        return materializer.flushedIndex();
+    }
+
+    // --- a full disk ----------------------------------------------------------------------------
+
     /**
-     * Stores the state after an entry, or a later one, outside the journal. Returns the last entry
-     * that it holds, which is an earlier one if the database cannot be written.
+     * Advances the base without needing disk space, to the first cut that frees so many bytes and
+     * the growth of the base; otherwise to the last cut. Call {@link #storeDraft} when the entries
+     * are deleted.
+     *
+     * @return the last entry that may be deleted
      */
-    long storeUpTo(long index) throws IOException {
+    long advanceInMemory(List<Cut> cuts, long bytes) throws IOException {
         materializer.baseLock().lock();
         try {
-            if (hasBaseAt(index) || tryToRenewBase()) {
-                return DatabasePosition.indexOf(base);
+            discardOutdatedDraft();
+            long index = 0;
+            long growthBytes = 0;
+            isDraftCovered = false;
+            for (int i = 0; i < cuts.size() && !isDraftCovered; i++) {
+                Cut cut = cuts.get(i);
+                if (cut.freedBytes() - growthBytes >= bytes || i == cuts.size() - 1) {
+                    index = cut.lastIndex();
+                    if (hasBaseAt(index)) {
+                        return index;
+                    }
+                    advanceDraft(index);
+                    growthBytes = Math.max(0, draftBytes() - base.toFile().length());
+                    isDraftCovered = cut.freedBytes() - growthBytes >= bytes;
+                }
+            }
+            replaceBaseByDraft();
+            if (hasBaseAt(index)) {
+                return index;
             }
             // The database alone holds the state until there is space for a base again.
             isGivenUp = true;
             DiskSpace.reclaim(base);
-            tryToFlush();
-            return materializer.store().sync();
+            return Math.min(index, materializer.store().sync());
         } finally {
             materializer.baseLock().unlock();
         }
+    }
+
+    /** Leaves no draft if there is no base to begin with, or the replay fails. */
+    private void advanceDraft(long index) {
+        Path from = draft == null ? base : draft;
+        if (Files.notExists(from)) {
+            return;
+        }
+        try {
+            if (draft == null) {
+                draft = Files.createTempDirectory(MEMORY, "jpmxcfs-").resolve(base.getFileName());
+            } else if (DatabasePosition.indexOf(draft) >= index) {
+                return;
+            }
+            replayTo(from, draft, index, () -> false);
+        } catch (IOException e) {
+            LOG.warn(
+                    "{}: cannot advance this base database in {} while the disk is full ({}); the current tree will replace it, so earlier trees can no longer be rebuilt from this file",
+                    base,
+                    MEMORY,
+                    FailureText.of(e));
+            discardDraft();
+        }
+    }
+
+    /** Whether a base in memory waits for disk space. */
+    boolean hasDraft() {
+        return draft != null;
+    }
+
+    private long draftBytes() {
+        return draft == null ? 0 : draft.toFile().length();
+    }
+
+    /** Makes the draft the base, if there is one and the disk has space for it. */
+    void storeDraft() throws IOException {
+        if (draft == null) {
+            return;
+        }
+        materializer.baseLock().lock();
+        try {
+            discardOutdatedDraft();
+            replaceBaseByDraft();
+        } finally {
+            materializer.baseLock().unlock();
+        }
+    }
+
+    private void replaceBaseByDraft() throws IOException {
+            DiskLimits disk = DiskLimits.of(data);
+            if (draft != null
+                    && disk.freeBytes() > draftBytes()
+                    && (isDraftCovered || disk.hasSpaceForBase())
+                    && tryToWrite(() -> Backups.copyWhole(draft, base))) {
+                isGivenUp = false;
+                discardDraft();
+            }
+    }
+
+    /** A snapshot or a repair may have replaced the base or the journal since. */
+    private void discardOutdatedDraft() throws IOException {
+        if (draft != null && (Files.notExists(draft) || Files.exists(base) || DatabasePosition.indexOf(draft) + 1 < journal.firstIndex())) {
+            discardDraft();
+        }
+    }
+
+    private void discardDraft() {
+        Path file = draft;
+        draft = null;
+        try {
+            if (file != null) {
+                FileTree.delete(file.getParent());
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot delete {}", file, e);
+        }
+    }
+
+    /** Stores the draft if it can, and frees its memory. Call it when the thread has ended. */
+    void close() {
+        try {
+            storeDraft();
+        } catch (IOException e) {
+            LOG.debug("cannot write {}; the next start writes the current tree", base, e);
+        }
+        discardDraft();
     }
 
     private boolean hasBaseAt(long index) {

@@ -1,30 +1,36 @@
 package org.jpmxcfs.fuse.retention;
 
+import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
-import org.jpmxcfs.log.chronicle.JournalStat;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /**
- * Gives up history when the disk {@linkplain DiskLimits is full}, because changes come first. That
- * needs neither space nor the help of another process. One thread, except for {@link #awaitSpace}.
+ * Makes space for changes when the disk {@linkplain DiskLimits is full}. That needs neither space
+ * nor the help of another process. One thread, except for {@link #awaitSpace}.
  *
- * <p>The view and the journal go as soon as the disk is nearly full. The archive is small and holds
- * years, so it pays only for a write that has really found no space.
+ * <p>The view can be built again, and goes as soon as the disk is nearly full. History goes only
+ * for a write that has really found no space: the oldest part that covers this write, and nothing
+ * if that cannot help. An observer stops recording instead.
  */
 final class FullDisk {
     /** How long a change waits for space to be made, before it takes what is left. */
@@ -36,13 +42,20 @@ final class FullDisk {
     /** A smaller segment is not ended early: giving it up would free too little. */
     private static final long ENDED_BYTES_MIN = 1 << 20;
 
-    // With copy-on-write: less free space counts as none, and a smaller history is not worth its
-    // loss.
-    private static final long RETURNED_BYTES_MIN = 512 << 10;
-    private static final long GAINED_BYTES_MIN = 4 << 20;
+    /** What a write needs beside its record: a new segment, and the file system's own blocks. */
+    private static final long MARGIN_BYTES = 256 << 10;
 
-    /** What a write needs beside its record: a new segment, with space in advance. */
-    private static final long SEGMENT_BYTES = 512 << 10;
+    /** With copy-on-write, a pool or a quota may be exceeded by an unknown amount. */
+    private static final long COPY_ON_WRITE_MARGIN_BYTES = 4 << 20;
+
+    /** With copy-on-write, less free space counts as none. */
+    private static final long RETURNED_BYTES_MIN = 512 << 10;
+
+    /** ZFS frees the space of a deleted file some seconds later. */
+    private static final Duration RETURNED_WITHIN = Duration.ofSeconds(4);
+
+    /** If another program has taken the freed space, a deletion is not repeated for so long. */
+    private static final long REPEATED_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final DataDirectory data;
     private final ChronicleJournal journal;
@@ -52,21 +65,20 @@ final class FullDisk {
     private final HistoryLosses losses;
     private final JournalPeers peers;
     private final boolean isCopyOnWrite;
-    private final UnreturnedSpace unreturned = new UnreturnedSpace();
+    private final LongSupplier nanoTime;
     private final RecentGrowth growth;
     private final AtomicLong spaceRequests = new AtomicLong();
     private volatile long servedRequests; // those that came before the last finished attempt began
-    private long awaitedIndex = -1; // the journal's last entry at the last request for space
-    private volatile boolean isSpaceAwaitedAgain; // by a change that the last attempt did not help
-    private long paidIndex = -1; // the journal's last entry when the archive last gave up space
+    private long helpedIndex = -1; // the journal's last entry when history was last deleted
+    private long helpedNanos; // when that was
+    private long givenUpIndex; // the entries before it are deleted as soon as Raft releases them
 
-    /** What an attempt has achieved. */
-    enum Result {
-        FREED,
-        /** Segments can be deleted once the database is written, or Raft releases them. */
-        PENDING,
-        NOTHING
-    }
+    /**
+     * With copy-on-write: no space has been seen since the disk became full, or since the last
+     * deletion. Although view and reserve are deleted then, snapshots hold their space, and would
+     * hold that of the history.
+     */
+    private boolean isSpaceHeld;
 
     FullDisk(
             DataDirectory data,
@@ -85,18 +97,16 @@ final class FullDisk {
         this.losses = losses;
         this.peers = peers;
         this.isCopyOnWrite = DiskSpace.isCopyOnWrite(data.journal());
+        this.nanoTime = nanoTime;
         this.growth = new RecentGrowth(nanoTime);
     }
 
     /** On a full disk, waits for one attempt of a task. Runs on the thread that appends. */
     void awaitSpace(BackgroundTask task) {
-        if (DiskLimits.isFull(data)) {
-            isSpaceAwaitedAgain = awaitedIndex == journal.lastIndex();
-            awaitedIndex = journal.lastIndex();
+        if (journal.refusedBytes() > 0 || DiskLimits.isFull(data)) {
             long request = spaceRequests.incrementAndGet();
             task.wake();
             Polling.await(SPACE_MADE_WITHIN, () -> servedRequests >= request || task.isStopped());
-            isSpaceAwaitedAgain = false;
         }
     }
 
@@ -112,95 +122,175 @@ final class FullDisk {
         return result;
     }
 
-    /** Records the history's size. Returns the disk with the space that is yet to become free. */
-    DiskLimits countSpace(DiskLimits disk, long historyBytes) {
-        if (!isCopyOnWrite) {
-            return disk;
-        }
-        growth.record(historyBytes);
-        return unreturned.addTo(disk, historyBytes);
+    /** Whether segments that were given up wait for Raft. */
+    boolean isPending() {
+        return journal.firstIndex() < givenUpIndex;
     }
 
-    /** Frees the view, which can be built again. If that is not enough, it frees ended segments. */
-    Result giveUpHistory() throws IOException {
-        DerivedDatabase.discard(data.view());
+    /** Frees what the present state of the disk calls for; returns whether it deleted history. */
+    boolean makeSpace() throws IOException {
+        long refusedBytes = journal.refusedBytes();
+        boolean isFull = DiskLimits.isFull(data);
+        long derivedBytes = 0;
+        if (isFull) {
+            derivedBytes = data.view().toFile().length();
+            DerivedDatabase.discard(data.view());
+        }
+        watchSpace(isFull);
+        if (isPending()) {
+            return discardGivenUp();
+        }
+        if (!isFull && refusedBytes == 0) {
+            return false;
+        }
         DiskLimits disk = DiskLimits.of(data);
-        if (!disk.isFull()) {
-            return Result.FREED;
+        if (disk.isOfObserver()) {
+            return false;
         }
-        JournalStat stat = journal.stat();
-        long historyBytes = stat.diskBytes() + archive.diskBytes();
-        DiskLimits counted = countSpace(disk, historyBytes);
-        if (isCopyOnWrite && !mayGainSpace(historyBytes, disk)) {
-            return Result.NOTHING;
+        endLargeSegment(disk);
+        // A write that fails although it fits has met a quota, whose excess is unknown.
+        if (refusedBytes == 0 || (!isFull && refusedBytes <= disk.spareBytes())) {
+            return false;
         }
-        if (stat.segments().size() > 1) {
-            return giveUpEndedSegments(stat, disk);
+        long marginBytes = isCopyOnWrite ? COPY_ON_WRITE_MARGIN_BYTES : MARGIN_BYTES;
+        long lackingBytes = refusedBytes + marginBytes - Math.max(derivedBytes, disk.spareBytes());
+        if (lackingBytes > 0) {
+            lackingBytes -= dropIndex();
         }
-        boolean lacksSpaceForSegment = isSpaceAwaitedAgain && journal.isSegmentEnding();
-        if (!lacksSpaceForSegment
-                && stat.diskBytes() > Math.max(ENDED_BYTES_MIN, disk.freeBytes() / 2)) {
-            journal.endSegment();
-        } else if (counted.isFull()) {
-            giveUpOldestArchived(disk);
-        }
-        return Result.NOTHING;
+        return lackingBytes > 0 && mayHelp(refusedBytes) && giveUpOldest(lackingBytes, disk);
     }
 
-    private Result giveUpEndedSegments(JournalStat stat, DiskLimits disk) throws IOException {
-        long firstOfNewest = stat.segments().get(stat.segments().size() - 1).firstIndex();
-        long first = base.storeUpTo(firstOfNewest - 1) + 1;
-        losses.noteInJournal(first, disk.freeBytes());
-        long wanted = Math.min(first, firstOfNewest);
+    private void watchSpace(boolean isFull) {
+        if (isCopyOnWrite) {
+            growth.record(journal.stat().diskBytes() + archive.diskBytes());
+            if (!isFull) {
+                isSpaceHeld = true; // until the full disk shows otherwise
+            } else if (hasReturnedSpace(0) || growth.bytes() > 2 * RETURNED_BYTES_MIN) {
+                isSpaceHeld = false;
+            }
+        }
+    }
+
+    private boolean hasReturnedSpace(long bytes) {
+        return DiskLimits.of(data).freeBytes() >= bytes + RETURNED_BYTES_MIN;
+    }
+
+    /** Only an ended segment can be deleted, and the next one needs some of the last space. */
+    private void endLargeSegment(DiskLimits disk) {
+        List<SegmentStat> segments = journal.stat().segments();
+        long newestBytes = segments.get(segments.size() - 1).diskBytes();
+        long endedBytes = journal.stat().diskBytes() - newestBytes;
+        if (newestBytes > Math.max(Math.max(ENDED_BYTES_MIN, endedBytes), disk.freeBytes() / 2)) {
+            journal.endSegment();
+        }
+    }
+
+    /** Deletes the journal's index, which can be built again. Returns its size. */
+    private long dropIndex() throws IOException {
+        long bytes = indexBytes();
+        indexing.dropAll();
+        return bytes - indexBytes();
+    }
+
+    private long indexBytes() {
+        File[] files = HistoryIndex.in(data.journal()).toFile().listFiles();
+        return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
+    }
+
+    /** If no write has succeeded since the last deletion, its space is late, or has been taken. */
+    private boolean mayHelp(long refusedBytes) {
+        long passedNanos = nanoTime.getAsLong() - helpedNanos;
+        if (helpedIndex != journal.lastIndex() || passedNanos >= REPEATED_AFTER_NANOS) {
+            return !isSpaceHeld;
+        }
+        if (isCopyOnWrite) {
+            Polling.await(
+                    RETURNED_WITHIN.minusNanos(Math.min(passedNanos, RETURNED_WITHIN.toNanos())),
+                    () -> hasReturnedSpace(refusedBytes));
+        }
+        return false;
+    }
+
+    /** The archive holds years in little space, so it is spared if the journal has enough. */
+    private boolean giveUpOldest(long lackingBytes, DiskLimits disk) throws IOException {
+        long archiveBytes = archive.diskBytes();
+        if (freedBytes(cutsUpTo(journal.lastIndex())) + archiveBytes < lackingBytes) {
+            return false;
+        }
+        boolean isFlushed = base.tryToFlush();
+        List<BaseKeeper.Cut> cuts = cutsUpTo(base.flushedIndex());
+        long journalBytes = freedBytes(cuts);
+        if (journalBytes + archiveBytes < lackingBytes) {
+            return false;
+        }
+        // A database that falls behind would keep all newer segments from being deleted.
+        long flushBytes = isFlushed ? 0 : base.flushBytes();
+        boolean flushes = journalBytes + archiveBytes >= lackingBytes + flushBytes;
+        long bytes = flushes ? lackingBytes + flushBytes : lackingBytes;
+        helpedIndex = journal.lastIndex();
+        helpedNanos = nanoTime.getAsLong();
+        isSpaceHeld = isCopyOnWrite;
+        growth.clear();
+        if (journalBytes >= bytes) {
+            giveUpSegments(cuts, bytes, disk);
+        } else if (archiveBytes >= bytes || cuts.isEmpty()) {
+            giveUpArchived(bytes, disk);
+        } else {
+            giveUpSegments(cuts, bytes, disk);
+            giveUpArchived(bytes - journalBytes, disk);
+        }
+        if (flushes) {
+            base.tryToFlush();
+        }
+        return true;
+    }
+
+    /** The ends of the ended segments that have no later entry than this one, oldest first. */
+    private List<BaseKeeper.Cut> cutsUpTo(long index) {
+        List<SegmentStat> segments = journal.stat().segments();
+        List<BaseKeeper.Cut> cuts = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 1; i < segments.size() && segments.get(i).firstIndex() <= index + 1; i++) {
+            bytes += segments.get(i - 1).diskBytes();
+            cuts.add(new BaseKeeper.Cut(segments.get(i).firstIndex() - 1, bytes));
+        }
+        return cuts;
+    }
+
+    private static long freedBytes(List<BaseKeeper.Cut> cuts) {
+        return cuts.isEmpty() ? 0 : cuts.get(cuts.size() - 1).freedBytes();
+    }
+
+    private void giveUpSegments(List<BaseKeeper.Cut> cuts, long bytes, DiskLimits disk)
+            throws IOException {
+        givenUpIndex = base.advanceInMemory(cuts, bytes) + 1;
+        losses.noteInJournal(givenUpIndex, disk.freeBytes());
+        discardGivenUp();
+    }
+
+    /** Returns whether all of them are deleted. */
+    private boolean discardGivenUp() throws IOException {
         long released =
                 Polling.until(
                         RELEASED_WITHIN,
-                        () -> peers.keptFrom().applyAsLong(wanted),
-                        index -> index >= wanted);
+                        () -> peers.keptFrom().applyAsLong(givenUpIndex),
+                        index -> index >= givenUpIndex);
         journal.discardBefore(released);
-        indexing.drop(first - 1);
-        if (journal.stat().diskBytes() < stat.diskBytes()) {
-            return Result.FREED;
+        if (released < givenUpIndex) {
+            return false;
         }
-        if (first < stat.segments().get(1).firstIndex()) {
-            giveUpOldestArchived(disk); // no segment can go until the database has space
-        }
-        return Result.PENDING;
+        givenUpIndex = 0;
+        base.storeDraft();
+        return true;
     }
 
-    /**
-     * Frees what a waiting write needs. If no write has succeeded since the last time, another
-     * program takes the space, and more would not help. An observer stops recording instead.
-     */
-    private void giveUpOldestArchived(DiskLimits disk) throws IOException {
-        long refusedBytes = journal.refusedBytes();
-        if (refusedBytes == 0
-                || paidIndex == journal.lastIndex()
-                || disk.isOfObserver()
-                || archive.state().isEmpty()) {
-            return;
-        }
-        paidIndex = journal.lastIndex();
+    private void giveUpArchived(long bytes, DiskLimits disk) throws IOException {
         archive.trimming()
-                .giveUpOldest(refusedBytes + SEGMENT_BYTES)
+                .giveUpOldest(bytes)
                 .ifPresent(first -> losses.noteBefore(first, disk.freeBytes()));
         if (archive.state().isEmpty()) {
             losses.forgetArchive();
         }
-    }
-
-    /**
-     * Whether giving up the history may help with copy-on-write. If nothing is free there, although
-     * view and reserve are deleted, then snapshots hold deleted files, or a pool or quota is
-     * exceeded by an unknown amount. Only the history's {@linkplain RecentGrowth recent growth}
-     * counts then, which may itself have taken the last space.
-     */
-    private boolean mayGainSpace(long historyBytes, DiskLimits disk) {
-        long gainedBytes =
-                disk.freeBytes() >= RETURNED_BYTES_MIN
-                        ? historyBytes
-                        : Math.min(historyBytes, growth.bytes());
-        return gainedBytes > GAINED_BYTES_MIN;
     }
 
     /**
@@ -228,6 +318,10 @@ final class FullDisk {
                 increases.add(new Increase(now, size - lastSize));
             }
             lastSize = size;
+        }
+
+        void clear() {
+            increases.clear();
         }
 
         /** The growth in the minute before the last record. */

@@ -64,7 +64,7 @@ final class HistoryLosses {
                 .filter(last -> !clock.instant().isAfter(last.time().plus(LOSS_REPORTED)))
                 .map(
                         last ->
-                                "the history %s was deleted at %s, because only %d MiB of the disk were free: free some disk space"
+                                "the history %s was deleted at %s, because only %d MiB of the disk were free: free some disk space, or lower the size of --history"
                                         .formatted(
                                                 last.what(),
                                                 last.time().truncatedTo(ChronoUnit.SECONDS),

@@ -19,17 +19,9 @@ public record HistoryReach(Duration present, Optional<Duration> expected, String
     /** Retention leaves at least this share of a limit filled. */
     private static final double FILLED_SHARE_MIN = 0.75;
 
-    /**
-     * Judges by the sizes and ages of the segments.
-     *
-     * @param bytesMax of journal and archive together; less than the limit on a small disk
-     */
+    /** Judges by the sizes and ages of the segments. */
     static HistoryReach of(
-            History limits,
-            long bytesMax,
-            JournalStat journal,
-            Optional<Archive.State> archive,
-            long nowMillis) {
+            History limits, JournalStat journal, Optional<Archive.State> archive, long nowMillis) {
         long oldestMillis = journal.segments().get(0).startedMillis();
         if (archive.isPresent() && archive.get().lastIndex() + 1 >= journal.firstIndex()) {
             oldestMillis =
@@ -38,7 +30,7 @@ public record HistoryReach(Duration present, Optional<Duration> expected, String
                             archive.get().records().segments().get(0).startedMillis());
         }
         Duration present = Duration.ofMillis(Math.max(0, nowMillis - oldestMillis));
-        long shareBytes = limits.archiveBytesMax(bytesMax);
+        long shareBytes = limits.archiveBytesMax();
         JournalStat lasting = archive.map(Archive.State::records).orElse(journal);
         // Without an archive, the journal's rate is only an upper bound.
         Optional<Duration> expected =
@@ -51,8 +43,7 @@ public record HistoryReach(Duration present, Optional<Duration> expected, String
                         && lasting.diskBytes() >= shareBytes / 2
                         && present.compareTo(limits.age()) < 0
                         && expected.filter(time -> time.compareTo(limits.age()) < 0).isPresent();
-        return new HistoryReach(
-                present, expected, isCutShort ? warning(limits, bytesMax, present) : "");
+        return new HistoryReach(present, expected, isCutShort ? warning(limits, present) : "");
     }
 
     /** The newest segment is left out, because it is not compressed yet. */
@@ -66,18 +57,12 @@ public record HistoryReach(Duration present, Optional<Duration> expected, String
                 : Optional.of(Duration.ofMillis((long) ((double) millis * bytes / endedBytes)));
     }
 
-    private static String warning(History limits, long bytesMax, Duration present) {
+    private static String warning(History limits, Duration present) {
         String reach =
                 present.toDays() > 0
                         ? Plural.of(present.toDays(), "day")
                         : Plural.of(present.toMinutes(), "minute");
-        String cause =
-                bytesMax < limits.bytes()
-                        ? "only %d MiB of the disk are available for the history: free some disk space"
-                                .formatted(bytesMax >> 20)
-                        : "the history has reached the size limit of --history=%s: raise that limit, or give only a size"
-                                .formatted(limits.text());
-        return "the history reaches back only %s, less than its age limit, because %s"
-                .formatted(reach, cause);
+        return "the history reaches back only %s, less than its age limit, because the history has reached the size limit of --history=%s: raise that limit, or give only a size"
+                .formatted(reach, limits.text());
     }
 }

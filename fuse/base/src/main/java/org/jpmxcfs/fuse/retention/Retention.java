@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.retention;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,6 +13,7 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.fuse.data.StoredLimits;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * before the size limit deletes entries, and deletes its oldest segments by the same limits.
  *
  * <p>{@link RetentionPlan} says what to delete, {@link BaseKeeper} advances the base first, and
- * {@link FullDisk} takes over when there is no space. {@link LiveRepair} bridges damage.
+ * {@link FullDisk} makes space for a write that has found none. {@link LiveRepair} bridges damage.
  */
 public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -56,13 +58,11 @@ public final class Retention implements AutoCloseable {
     private final AtomicInteger begunSegments = new AtomicInteger(); // since the last drop()
     private long closedBytes; // of the segments that had ended at the last drop()
     private long bytesMax = Long.MAX_VALUE; // see isPastLimit
-    private long keptArchiveBytes = -1; // before a shortage of space; -1 until it is known
-    private boolean isDropPending; // until the database is written, or Raft releases entries
-    private volatile long allBytesMax; // of journal and archive, at the last drop()
+    private boolean isDropPending; // until the database is written, or no change waits for space
     private String warned = ""; // the last reason that was logged; empty after a drop
     private volatile boolean isBlocked; // by another process that reads the journal
     private volatile LimitChange lowered; // until its time is over; null without one
-    private boolean areLimitsStored = true; // false from announce() until they are in force
+    private boolean storesLimits; // from announce() on
     private boolean isGuarding; // the thread is started
     private boolean isQuiet; // no segment has begun during the last rest
     private long restedNanos; // when the last rest ended
@@ -80,7 +80,6 @@ public final class Retention implements AutoCloseable {
         this.journal = journal;
         this.materializer = materializer;
         this.archive = archive;
-        this.allBytesMax = history.bytes();
         this.data = data;
         this.clock = clock;
         this.steadyClock = new SteadyClock(clock, nanoTime);
@@ -115,10 +114,8 @@ public final class Retention implements AutoCloseable {
         lowered =
                 LimitChange.at(clock.instant(), history, journal.stat(), archive, data)
                         .orElse(null);
-        areLimitsStored = false;
-        if (lowered != null) {
-            notices.accept(lowered.warning());
-        }
+        storesLimits = true;
+        limitsWarning().ifPresent(notices);
         return this;
     }
 
@@ -142,37 +139,30 @@ public final class Retention implements AutoCloseable {
         restedNanos = System.nanoTime();
         archive.load();
         losses.watchArchive();
-        if (!DiskLimits.isFull(data)) {
-            base.renewIfGivenUp();
-            return dropOldest();
+        boolean isFreed = fullDisk.makeSpace();
+        if (fullDisk.isSpaceAwaited()) {
+            isDropPending = true; // the change comes first, and the space is for it
+            return isFreed;
         }
-        isBlocked = false;
-        FullDisk.Result result = fullDisk.giveUpHistory();
-        isDropPending = result == FullDisk.Result.PENDING;
         base.renewIfGivenUp();
-        return result == FullDisk.Result.FREED;
+        boolean isDropped = dropOldest();
+        return isFreed || isDropped;
     }
 
     private RetentionPlan plan() {
         begunSegments.set(0);
         JournalStat stat = journal.stat();
-        boolean isSteady = steadyClock.isSteadyFor(history.steadyTime());
-        long archiveBytes = archive.diskBytes();
+        History.Run run = steadyClock.runOfAtLeast(history.steadyTime());
         RetentionPlan plan =
                 new RetentionPlan(
-                        limitsInForce(isSteady),
-                        isSteady ? clock.millis() : 0,
+                        limitsInForce(!run.equals(History.Run.NONE)),
+                        run,
                         stat,
-                        fullDisk.countSpace(DiskLimits.of(data), stat.diskBytes() + archiveBytes),
-                        archiveBytes);
+                        archive.diskBytes());
         JournalStat.SegmentStat newest = stat.segments().get(stat.segments().size() - 1);
         indexing.segmentsEnded(newest.firstIndex() - 1);
-        allBytesMax = plan.allBytesMax();
         closedBytes = stat.diskBytes() - newest.diskBytes();
         bytesMax = Math.max(plan.journalBytesMax(), Math.min(bytesMax, closedBytes));
-        if (keptArchiveBytes < 0 || !plan.isShortForArchive()) {
-            keptArchiveBytes = archiveBytes;
-        }
         return plan;
     }
 
@@ -222,17 +212,17 @@ public final class Retention implements AutoCloseable {
         }
         storeTrees(); // while the journal can still supply what a damaged archive lacks
         restedNanos = System.nanoTime();
-        long reached = base.advanceTo(first - 1, this::shouldStop, this::mustYield);
+        long reached =
+                DiskLimits.of(data).hasSpaceToAdvanceBase()
+                        ? base.advanceTo(first - 1, this::shouldStop, this::mustYield)
+                        : base.advanceInMemory(List.of(new BaseKeeper.Cut(first - 1, 0)), 0);
         long drop = Math.min(first, journal.firstIndexAfterDrop(reached + 1));
         if (drop <= before) {
             return false;
         }
-        DiskLimits disk = DiskLimits.of(data);
-        if (drop > plan.firstWantedWithSpace() && disk.freeBytes() < disk.reserveBytes()) {
-            losses.noteInJournal(drop, disk.freeBytes());
-        }
         journal.dropBefore(peers.keptFrom().applyAsLong(drop));
         indexing.drop(reached);
+        base.renewIfGivenUp();
         // In a cluster, another thread drops them later, once no other node needs them.
         if (journal.firstIndex() <= before) {
             return false;
@@ -245,11 +235,10 @@ public final class Retention implements AutoCloseable {
     /** Returns whether it has deleted segments of the archive. */
     private boolean dropOldestArchived(RetentionPlan plan) {
         Optional<JournalStat> records = archive.state().map(Archive.State::records);
-        if (records.isEmpty()) {
+        if (records.isEmpty() || !DiskLimits.of(data).hasSpaceToAdvanceBase()) {
             return false;
         }
-        DiskLimits disk = DiskLimits.of(data);
-        long wanted = plan.firstWantedRecord(records.get(), keptArchiveBytes);
+        long wanted = plan.firstWantedRecord(records.get());
         // It goes on even if the journal passes its limit, or the archive would never shrink.
         if (wanted <= records.get().firstIndex()
                 || !archive.trimming().dropBefore(wanted, () -> shouldStop() && mustYield())) {
@@ -257,28 +246,23 @@ public final class Retention implements AutoCloseable {
         }
         long first = archive.trimming().firstIndexFrom(wanted);
         LOG.info("deleted the archived history before entry {}", first);
-        if (wanted > plan.firstWantedRecordWithSpace(records.get())
-                && disk.freeBytes() < disk.reserveBytes()) {
-            losses.noteBefore(first, disk.freeBytes());
-        }
         return true;
     }
 
     /** A lower size waits as long as a lower age: until the clock has been steady. */
     private History limitsInForce(boolean isSteady) {
-        if (lowered != null && !isSteady) {
-            return history.atLeast(lowered.former());
+        if (isSteady) {
+            lowered = null;
         }
-        lowered = null;
-        if (!areLimitsStored) {
-            try {
-                LimitChange.store(history, data);
-                areLimitsStored = true;
-            } catch (IOException e) {
-                LOG.debug("cannot save the --history limits in the data directory; will retry", e);
+        History limits = lowered == null ? history : history.atLeast(lowered.former());
+        try {
+            if (storesLimits) {
+                StoredLimits.store(limits, data);
             }
+        } catch (IOException e) {
+            LOG.debug("cannot save the --history limits in the data directory; will retry", e);
         }
-        return history;
+        return limits;
     }
 
     /** Whether the oldest segment could be deleted if there were no readers. */
@@ -340,7 +324,8 @@ public final class Retention implements AutoCloseable {
         protectArchive();
         long restNanos = isQuiet ? RECHECK_NANOS : QUIET_NANOS;
         isQuiet = !hasSegmentBegun();
-        return isDropPending || repair.isRequested() ? SOON_NANOS : restNanos;
+        boolean isPending = isDropPending || fullDisk.isPending() || base.hasDraft();
+        return isPending || repair.isRequested() ? SOON_NANOS : restNanos;
     }
 
     /** Repairs the journal if a reader has met damage. */
@@ -353,7 +338,7 @@ public final class Retention implements AutoCloseable {
 
     private boolean tryToDrop() {
         try {
-            if (hasSegmentBegun() && !fullDisk.isSpaceAwaited()) {
+            if (hasSegmentBegun()) {
                 // A full disk frees only segments that the database holds, and may be too full
                 // to write it then.
                 base.tryToFlush();
@@ -434,21 +419,29 @@ public final class Retention implements AutoCloseable {
 
     /** How far back the history reaches. Any thread. */
     public HistoryReach reach() {
-        return HistoryReach.of(
-                history, allBytesMax, journal.stat(), archive.state(), clock.millis());
+        return HistoryReach.of(history, journal.stat(), archive.state(), clock.millis());
     }
 
     /**
      * Damage that is still in the journal; otherwise when history was last deleted for lack of
-     * space, for a day; otherwise what lower limits are about to delete. Any thread.
+     * space, for a day; otherwise a warning of the limits. Any thread.
      */
     public String loss() {
-        LimitChange coming = lowered;
         return Optional.of(repair.trouble())
                 .filter(reason -> !reason.isEmpty())
                 .or(data::foundDamage)
                 .or(losses::warning)
-                .orElse(coming == null ? "" : coming.warning());
+                .or(this::limitsWarning)
+                .orElse("");
+    }
+
+    private Optional<String> limitsWarning() {
+        if (StoredLimits.isUnknown(history)) {
+            return Optional.of(
+                    "%s was damaged, so the history may grow without a limit: start once with an age and a size, such as --history=%s"
+                            .formatted(data.historyLimits(), History.DEFAULT.text()));
+        }
+        return Optional.ofNullable(lowered).map(LimitChange::warning);
     }
 
     private void warn(String reason) {
@@ -481,10 +474,12 @@ public final class Retention implements AutoCloseable {
     /** Unlike {@link #close}, waits for the thread however long its present sync takes. */
     public void leave() {
         task.stopWithoutLimit();
+        base.close();
     }
 
     @Override
     public void close() {
         task.close();
+        base.close();
     }
 }

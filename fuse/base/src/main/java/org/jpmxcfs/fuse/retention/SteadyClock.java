@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jpmxcfs.fuse.data.History;
 
 /** Knows for how long the machine's clock was not set: before, it may be years wrong. */
 final class SteadyClock {
@@ -25,13 +26,17 @@ final class SteadyClock {
         aheadMillis = clock.millis() - TimeUnit.NANOSECONDS.toMillis(sinceNanos);
     }
 
-    /** Whether it has not been set for this long, as far as the calls of this method show. */
-    boolean isSteadyFor(Duration time) {
-        long now = nanoTime.getAsLong();
-        long ahead = clock.millis() - TimeUnit.NANOSECONDS.toMillis(now);
+    /** The period in which it has not been set, as far as calls show; none if that is shorter. */
+    History.Run runOfAtLeast(Duration time) {
+        long nanos = nanoTime.getAsLong();
+        long millis = clock.millis();
+        long ahead = millis - TimeUnit.NANOSECONDS.toMillis(nanos);
         if (Math.abs(ahead - aheadMillis) >= STEP_MILLIS_MIN) {
             begin();
         }
-        return nanoTime.getAsLong() - sinceNanos >= time.toNanos();
+        long steadyMillis = TimeUnit.NANOSECONDS.toMillis(nanos - sinceNanos);
+        return steadyMillis >= time.toMillis()
+                ? new History.Run(millis - steadyMillis, millis)
+                : History.Run.NONE;
     }
 }

@@ -12,7 +12,7 @@ class DiskLimitsTest {
     private static final long MIB = 1 << 20;
 
     @Test
-    void shouldMakeAnObserverGiveUpItsHistoryBeforeItHasToPause(@TempDir Path directory)
+    void shouldMakeAnObserverGiveUpItsViewBeforeItHasToPause(@TempDir Path directory)
             throws IOException {
         // given a small disk, on which an observer is just above its pause
         DataDirectory data = new DataDirectory(directory);

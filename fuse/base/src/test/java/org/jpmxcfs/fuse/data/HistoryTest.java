@@ -1,14 +1,18 @@
 package org.jpmxcfs.fuse.data;
 
+import static java.util.stream.LongStream.concat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryTest {
     private static final long DAY = Duration.ofDays(1).toMillis();
@@ -18,40 +22,61 @@ class HistoryTest {
 
     @Test
     void shouldKeepWhatIsYoung() {
-        assertEquals(
-                201,
-                THREE_DAYS.firstIndexToKeep(
-                        journal(NOW - 9 * DAY, NOW - 5 * DAY, NOW - 4 * DAY, NOW - DAY),
-                        NOW,
-                        Long.MAX_VALUE));
+        assertEquals(201, firstKept(NOW - 9 * DAY, NOW - 5 * DAY, NOW - 4 * DAY, NOW - DAY));
     }
 
     @Test
     void shouldDropWhatAClockInTheFutureHasBegun() {
         assertEquals(
-                301,
-                THREE_DAYS.firstIndexToKeep(
-                        journal(NOW - 9 * DAY, IN_2099, IN_2099 + DAY, NOW - 4 * DAY, NOW - DAY),
-                        NOW,
-                        Long.MAX_VALUE));
+                301, firstKept(NOW - 9 * DAY, IN_2099, IN_2099 + DAY, NOW - 4 * DAY, NOW - DAY));
     }
 
     @Test
     void shouldKeepWhatIsYoungAfterAStartWithAClockInThePast() {
         assertEquals(
-                101,
-                THREE_DAYS.firstIndexToKeep(
-                        journal(NOW - 9 * DAY, NOW - 4 * DAY, NOW - 2 * DAY, NOW - 1000 * DAY, NOW),
-                        NOW,
-                        Long.MAX_VALUE));
+                101, firstKept(NOW - 9 * DAY, NOW - 4 * DAY, NOW - 2 * DAY, NOW - 1000 * DAY, NOW));
     }
 
     @Test
     void shouldKeepAllWhileTheClockMayBeWrong() {
+        JournalStat journal = journal(NOW - 9 * DAY, NOW - 5 * DAY, NOW - DAY);
+
+        assertEquals(1, THREE_DAYS.firstYoung(journal, History.Run.NONE));
+    }
+
+    @Test
+    void shouldAgeByEarlierRunsThatHaveBegunSegmentsEachDay() {
+        JournalStat journal = journal(daily(NOW - 400 * DAY, 400).toArray());
+
+        assertEquals(3501, History.DEFAULT.firstYoung(journal, anHourUpTo(NOW)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {10, 730, 27_000})
+    void shouldNotAgeByAClockThatIsAheadOrByANodeThatWasOff(long days) {
+        long then = NOW + days * DAY;
+        JournalStat running = journal(daily(NOW - 385 * DAY, 385).toArray());
+        JournalStat started =
+                journal(concat(daily(NOW - 385 * DAY, 385), daily(then - DAY, 2)).toArray());
+
+        assertEquals(1, History.DEFAULT.firstYoung(running, anHourUpTo(then)));
+        assertEquals(1, History.DEFAULT.firstYoung(started, anHourUpTo(then)));
+    }
+
+    @Test
+    void shouldNotAgeWhenAClockThatWasBehindIsCorrected() {
+        JournalStat journal =
+                journal(concat(daily(NOW - 900 * DAY, 30), daily(NOW - DAY, 2)).toArray());
+
+        assertEquals(1, History.DEFAULT.firstYoung(journal, anHourUpTo(NOW)));
+    }
+
+    @Test
+    void shouldAgeWhileTheNodeRunsWithoutAnyChange() {
+        JournalStat journal = journal(NOW - 900 * DAY, NOW - 400 * DAY);
+
         assertEquals(
-                1,
-                THREE_DAYS.firstIndexToKeep(
-                        journal(NOW - 9 * DAY, NOW - 5 * DAY, NOW - DAY), 0, Long.MAX_VALUE));
+                101, History.DEFAULT.firstYoung(journal, new History.Run(NOW - 400 * DAY, NOW)));
     }
 
     @Test
@@ -67,32 +92,17 @@ class HistoryTest {
                 new History(Duration.ofMinutes(5), 1L << 30).segmentMillis());
     }
 
-    @Test
-    void shouldGrowBeyondAGibibyteByDefaultOnlyWhileATenthOfTheDiskStaysFree() {
-        long disk = 20L << 30;
-        // Beside the journal, so much is free.
-        assertEquals(4L << 30, limit(History.DEFAULT, 3L << 30, disk, 5L << 30));
-        assertEquals(3L << 30, limit(History.DEFAULT, 3L << 30, disk, 2L << 30));
-        assertEquals(2L << 30, limit(History.DEFAULT, 3L << 30, disk, 1L << 30));
-        assertEquals(1L << 30, limit(History.DEFAULT, 1L << 30, disk, 1L << 30));
-        assertEquals(1L << 30, limit(History.DEFAULT, 1L << 30, disk, 512L << 20));
-        assertEquals(768L << 20, limit(History.DEFAULT, 1L << 30, disk, 256L << 20));
+    /** On a node that has always been running. */
+    private static long firstKept(long... startedMillis) {
+        return THREE_DAYS.firstYoung(journal(startedMillis), new History.Run(0, NOW));
     }
 
-    @Test
-    void shouldLeaveHalfAGibibyteFreeWithAGivenSize() {
-        History given = new History(Duration.ofDays(365), 4L << 30);
-
-        assertEquals(4L << 30, limit(given, 4L << 30, 1L << 40, 512L << 20));
-        assertEquals(3L << 30, limit(given, 3L << 30, 1L << 40, 512L << 20));
+    private static History.Run anHourUpTo(long nowMillis) {
+        return new History.Run(nowMillis - Duration.ofHours(1).toMillis(), nowMillis);
     }
 
-    /** The most that a journal of this size may take. */
-    private static long limit(History history, long journalBytes, long diskBytes, long freeBytes) {
-        SegmentStat segment = new SegmentStat(Path.of("segment"), 1, NOW, journalBytes);
-        JournalStat journal = new JournalStat(Path.of("journal"), List.of(segment), 1, 9);
-        return history.bytesMax(
-                history.spaceBytes(journal, new DiskLimits(diskBytes, freeBytes, 0, 0)));
+    private static LongStream daily(long firstMillis, int count) {
+        return LongStream.range(0, count).map(day -> firstMillis + day * DAY);
     }
 
     /** Segments of 100 entries, begun at these times. */

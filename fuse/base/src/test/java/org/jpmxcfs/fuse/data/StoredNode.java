@@ -176,6 +176,10 @@ public final class StoredNode implements AutoCloseable {
         }
     }
 
+    public Outcome trySubmit(Mutation mutation) {
+        return sequencer.submit(mutation, Author.UNKNOWN);
+    }
+
     /** Its retention, whose thread is not started. */
     public Retention retention() {
         return retention(JournalPeers.NONE);

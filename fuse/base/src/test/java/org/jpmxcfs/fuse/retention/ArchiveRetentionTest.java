@@ -35,6 +35,7 @@ class ArchiveRetentionTest {
     @TempDir private Path directory;
     private final Random random = new Random(1);
     private final AtomicLong passedMillis = new AtomicLong();
+    private final AtomicLong aheadMillis = new AtomicLong();
     private StoredNode node;
     private Retention retention;
 
@@ -72,7 +73,7 @@ class ArchiveRetentionTest {
                 reach.warning().contains("reached the size limit of --history=1d,2MiB"),
                 reach::toString);
         assertTrue(reach.expected().orElseThrow().compareTo(LIMITS.age()) < 0);
-        assertEquals("", retention(LIMITS.withOnlySizeNamed()).reach().warning());
+        assertEquals("", retention(History.DEFAULT.withBytes(LIMITS.bytes())).reach().warning());
     }
 
     @Test
@@ -86,6 +87,19 @@ class ArchiveRetentionTest {
 
         assertFalse(hasGrant());
         assertEquals("", retention.reach().warning());
+    }
+
+    @Test
+    void shouldKeepArchivedChangesWhenTheClockIsYearsAhead() throws IOException {
+        rewrite("notes.txt", 1);
+        rewrite(STATUS, 2);
+        aheadMillis.set(Duration.ofDays(730).toMillis());
+        retention.drop();
+
+        passedMillis.set(Duration.ofHours(2).toMillis());
+
+        assertFalse(retention.drop());
+        assertTrue(hasGrant());
     }
 
     @Test
@@ -177,7 +191,7 @@ class ArchiveRetentionTest {
                 node.materializer,
                 node.archive,
                 node.data(),
-                () -> Instant.now().plusMillis(passedMillis.get()),
+                () -> Instant.now().plusMillis(passedMillis.get() + aheadMillis.get()),
                 () -> System.nanoTime() + Duration.ofMillis(passedMillis.get()).toNanos(),
                 JournalPeers.NONE);
     }

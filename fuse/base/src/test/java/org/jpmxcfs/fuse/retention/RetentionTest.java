@@ -23,7 +23,6 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.DamagedFiles;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.data.SmallDisk;
 import org.jpmxcfs.fuse.data.StoredNode;
@@ -119,6 +118,18 @@ class RetentionTest {
             node.materializer.flush();
             assertTrue(retention(node, lower).announce(notices::add).drop());
             assertEquals(2, notices.size());
+        }
+    }
+
+    @Test
+    void shouldStoreARaisedLimitAtOnceWhileALoweredOneWaits() throws Exception {
+        try (StoredNode node = StoredNode.open(dataDir)) {
+            node.write("a", 900);
+            History limits = new History(Duration.ofDays(900), 1 << 20);
+
+            retention(node, limits).announce(notice -> {}).drop();
+
+            assertEquals("900d,4GiB", History.DEFAULT.on(node.data()).text());
         }
     }
 
@@ -456,7 +467,7 @@ class RetentionTest {
     }
 
     @Test
-    void shouldDropNothingForAMinuteWithAClockAYearAhead() throws Exception {
+    void shouldAgeTheHistoryOnlyWhileItRuns() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
             node.write("a", 300);
@@ -466,13 +477,13 @@ class RetentionTest {
             // when
             wallMillis.addAndGet(Duration.ofDays(365).toMillis());
             boolean isDroppedAtOnce = retention.drop();
-            pass(Duration.ofMinutes(1));
+            pass(Duration.ofDays(1));
             boolean isDroppedSoon = retention.drop();
-            pass(Duration.ofHours(1));
+            pass(Duration.ofDays(32));
             // then
             assertFalse(isDroppedAtOnce);
             assertFalse(isDroppedSoon);
-            assertTrue(retention.drop(), "by then nobody has corrected the clock");
+            assertTrue(retention.drop());
         }
     }
 
@@ -487,9 +498,9 @@ class RetentionTest {
         History day = new History(Duration.ofHours(32), 1 << 30);
         JournalStat journal = hourly(48);
         // when
-        long keepNothingOld = day.firstIndexToKeep(journal, hours(32), ALL);
-        long keepWithinSlack = day.firstIndexToKeep(journal, hours(33), ALL);
-        long drop = day.firstIndexToKeep(journal, hours(40), ALL);
+        long keepNothingOld = day.firstIndexToKeep(journal, runOf(32), ALL);
+        long keepWithinSlack = day.firstIndexToKeep(journal, runOf(33), ALL);
+        long drop = day.firstIndexToKeep(journal, runOf(40), ALL);
         // then
         assertEquals(0, keepNothingOld);
         assertEquals(0, keepWithinSlack);
@@ -503,10 +514,10 @@ class RetentionTest {
         History small = new History(Duration.ofDays(30), 32 << 20);
         History large = new History(Duration.ofDays(30), 52 << 20);
         // when
-        long kept = small.firstIndexToKeep(journal, hours(48), ALL);
+        long kept = small.firstIndexToKeep(journal, runOf(48), ALL);
         // then
         assertEquals(2200, kept);
-        assertEquals(0, large.firstIndexToKeep(journal, hours(48), ALL));
+        assertEquals(0, large.firstIndexToKeep(journal, runOf(48), ALL));
     }
 
     @Test
@@ -514,49 +525,12 @@ class RetentionTest {
         // given
         History full = new History(Duration.ofDays(30), 48 << 20);
         // then
-        assertEquals(900, full.firstIndexToKeep(hourly(48), hours(48), ALL));
-    }
-
-    @Test
-    void shouldDropWhenOthersFillTheDisk() {
-        // given
-        JournalStat journal = hourly(48);
-        History large = new History(Duration.ofDays(30), 64 << 20);
-        long roomy = large.spaceBytes(journal, new DiskLimits(1L << 40, 10L << 30, 0, 0));
-        long scarce = large.spaceBytes(journal, new DiskLimits(1L << 40, 496L << 20, 0, 0));
-        long full = large.spaceBytes(journal, new DiskLimits(10L << 30, 0, 0, 0));
-        // then
-        assertEquals(0, keptOf(large, journal, roomy));
-        assertEquals(2200, keptOf(large, journal, scarce));
-        assertEquals(4700, keptOf(new History(Duration.ofDays(30), 16 << 20), journal, full));
+        assertEquals(900, full.firstIndexToKeep(hourly(48), runOf(48), ALL));
     }
 
     @Test
     @NeedsRoot
-    void shouldGiveUpTheHistoryBeforeChangesOnASmallDisk() throws Exception {
-        try (SmallDisk small = SmallDisk.tmpfs(dataDir, 32);
-                StoredNode node = StoredNode.open(small.path())) {
-            Path disk = small.path();
-            // given
-            node.write("a", 900);
-            node.materializer.flush();
-            History large = new History(Duration.ofDays(30), 1 << 30);
-            Retention retention = retention(node, large, disk, index -> index);
-            assertFalse(retention.drop());
-            // when
-            long free = Files.getFileStore(disk).getUsableSpace();
-            Files.write(disk.resolve("others"), new byte[(int) free - (6 << 20)]);
-            // then
-            assertTrue(retention.drop());
-            assertEquals(1, node.journal.stat().segments().size());
-            assertTrue(retention.loss().contains("MiB of the disk were free"), retention.loss());
-            node.write("b", 900);
-        }
-    }
-
-    @Test
-    @NeedsRoot
-    void shouldKeepTheHistoryWhileRootHasRoomInTheBlocksReservedForIt() throws Exception {
+    void shouldKeepTheViewWhileRootHasRoomInTheBlocksReservedForIt() throws Exception {
         Path disk = Files.createDirectory(dataDir.resolve("disk"));
         String mount =
                 "truncate -s 128M $0.image && mkfs.ext4 -q -m 40 $0.image && mount -o loop $0.image $0";
@@ -568,17 +542,21 @@ class RetentionTest {
             node.materializer.flush();
             History large = new History(Duration.ofDays(30), 1 << 30);
             Retention retention = retention(node, large, disk, index -> index);
+            Path view = node.data().view();
+            Files.createDirectories(view.getParent());
+            Files.write(view, new byte[1]);
             // when
             long shown = Files.getFileStore(disk).getUsableSpace();
             assertTrue(run("fallocate", "-l", shown + "", disk + "/backup"));
             // then
             assertEquals(0, Files.getFileStore(disk).getUsableSpace());
-            assertFalse(retention.drop());
-            assertEquals("", retention.loss());
+            retention.drop();
+            assertTrue(Files.exists(view));
             // and when root has no room either
             long left = DiskSpace.freeBytes(disk) - (6 << 20);
             assertTrue(run("fallocate", "-l", left + "", disk + "/more"));
-            assertTrue(retention.drop());
+            assertFalse(retention.drop());
+            assertFalse(Files.exists(view));
         } finally {
             run("umount", "-l", disk.toString());
         }
@@ -614,13 +592,13 @@ class RetentionTest {
                 assertEquals(1, reader.firstIndex());
                 // and when nothing is free, not even for the database or a new base
                 node.write("small", "the base lacks this");
+                Files.delete(node.data().journal().resolve(".queue/reserve"));
                 fill(disk.resolve("more"));
-                while (retention.drop()) {
-                    assertFalse(retention.loss().isEmpty());
-                }
+                node.journal.setSpaceCheck(() -> dropUnchecked(retention));
+                node.write("large", "n".repeat(500_000));
                 // then
-                assertTrue(DiskSpace.freeBytes(disk) >= 7 << 20);
-                assertEquals(node.lastIndex(), base(disk).appliedIndex());
+                assertFalse(retention.loss().isEmpty());
+                assertEquals(node.journal.firstIndex() - 1, base(disk).appliedIndex());
                 assertThrows(JournalException.class, ofDaemon::next);
             } finally {
                 for (FileChannel file : open) {
@@ -636,10 +614,6 @@ class RetentionTest {
 
     private static boolean run(String... command) throws Exception {
         return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
-    }
-
-    private static long keptOf(History history, JournalStat journal, long spaceBytes) {
-        return history.firstIndexToKeep(journal, hours(48), spaceBytes);
     }
 
     @Test
@@ -739,6 +713,11 @@ class RetentionTest {
                         .mapToObj(i -> new SegmentStat(NO_FILE, 100L * i, hours(i), 1 << 20))
                         .toList();
         return new JournalStat(NO_FILE, segments, 0, 100L * count - 1);
+    }
+
+    /** A node that has run since 1970. */
+    private static History.Run runOf(int hours) {
+        return new History.Run(0, hours(hours));
     }
 
     private static long hours(int count) {

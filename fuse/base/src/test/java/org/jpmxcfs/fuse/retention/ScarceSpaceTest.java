@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Outcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -42,43 +43,110 @@ class ScarceSpaceTest {
     private final Random random = new Random(1);
     private final AtomicLong nanoTime = new AtomicLong();
 
-    @Test
-    void shouldKeepTheArchiveWhileNoWriteLacksSpace() throws IOException {
-        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepAllHistoryWhileNoWriteLacksSpace(boolean isObserver) throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 96);
                 StoredNode node = StoredNode.open(disk.path())) {
             archiveGrantAmidStatus(node);
+            long archiveBytes = node.archive.diskBytes();
+            DiskLimits.setObserver(node.data(), isObserver);
             Retention retention = retention(node);
 
-            disk.fill();
-            assertTrue(retention.drop());
-            assertTrue(node.archive.state().isPresent());
-
-            for (int i = 0; i < 3; i++) {
-                disk.fill();
-                retention.drop();
+            for (int mebibytes : new int[] {12, 6, 0}) {
+                disk.fillExcept(mebibytes << 20);
+                assertFalse(retention.drop());
             }
-            assertTrue(node.archive.state().isPresent());
-            assertEquals(GRANT, node.read("user.cfg"));
+
+            assertEquals(1, node.journal.firstIndex());
+            assertEquals(archiveBytes, node.archive.diskBytes());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGiveUpOnlyTheSegmentsThatAWriteNeedsUnlessItObserves(boolean isObserver)
+            throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node)) {
+            rewrite(node, "notes", 3);
+            node.write("user.cfg", GRANT);
+            rewrite(node, "notes", 3);
+            DiskLimits.setObserver(node.data(), isObserver);
+            fillWithReserve(disk, node);
+            retention.guardSpace();
+
+            if (isObserver) {
+                assertThrows(AssertionError.class, () -> save(node));
+                assertEquals(1, node.journal.firstIndex());
+            } else {
+                save(node);
+                assertTrue(node.journal.firstIndex() > 1);
+                assertTrue(retention.loss().contains("was deleted"), retention::loss);
+            }
+            assertTrue(hasGrant(node));
         }
     }
 
     @Test
-    void shouldKeepTheArchiveWhileAnotherProgramTakesTheReserve() throws IOException {
-        try (SmallDisk disk = SmallDisk.tmpfs(directory, 128);
-                StoredNode node = StoredNode.open(disk.path())) {
+    void shouldKeepAHistoryThatIsTooSmallToHelpAWrite() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node)) {
+            node.write("user.cfg", GRANT);
+            node.journal.endSegment();
+            node.create("notes");
+            node.materializer.flush();
+            fillWithReserve(disk, node);
+            retention.guardSpace();
+
+            assertThrows(AssertionError.class, () -> save(node));
+
+            assertTrue(hasGrant(node));
+            assertEquals("", retention.loss());
+        }
+    }
+
+    @Test
+    void shouldDeleteSegmentsOnceAMinuteWhileAnotherProgramTakesTheFreedSpace() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node)) {
             rewrite(node, "notes", 6);
-            archiveGrantAmidStatus(node);
-            Retention retention = retention(node);
-            retention.drop();
-            long archiveBytes = node.archive.diskBytes();
+            node.journal.setSpaceCheck(
+                    () -> {
+                        assertDoesNotThrow(retention::drop);
+                        assertDoesNotThrow(disk::fill);
+                    });
+            fillWithReserve(disk, node);
 
-            for (int i = 0; i < 4; i++) {
-                disk.fillExcept(12 << 20);
-                retention.drop();
-            }
+            assertThrows(AssertionError.class, () -> save(node));
+            long first = node.journal.firstIndex();
+            assertThrows(AssertionError.class, () -> save(node));
+            assertEquals(first, node.journal.firstIndex());
 
-            assertTrue(node.journal.firstIndex() > 1);
-            assertEquals(archiveBytes, node.archive.diskBytes());
+            nanoTime.addAndGet(Duration.ofMinutes(1).toNanos());
+            retention.guardSpace();
+            save(node);
+            assertTrue(node.journal.firstIndex() > first);
+        }
+    }
+
+    @Test
+    void shouldApplyASizeLimitOnAFullDiskAndKeepTheRest() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node, LIMITS.withBytes(4 << 20))) {
+            rewrite(node, "notes", 6);
+            node.write("user.cfg", GRANT);
+            rewrite(node, "notes", 1);
+            disk.fill();
+
+            assertTrue(retention.drop());
+
+            assertTrue(node.journal.stat().diskBytes() <= 4 << 20);
+            assertTrue(hasGrant(node));
         }
     }
 
@@ -169,7 +237,7 @@ class ScarceSpaceTest {
             rewrite(node, "notes", 30);
             disk.fillExcept(17 << 20);
 
-            retention(node).drop();
+            retention(node, LIMITS.withBytes(24 << 20)).drop();
 
             assertTrue(node.archive.lastIndex() > 0);
             assertTrue(node.archive.diskBytes() < (8 << 20), () -> node.archive.diskBytes() + " B");
@@ -184,47 +252,64 @@ class ScarceSpaceTest {
             Retention retention = retention(node);
             assertFalse(retention.drop());
             rewrite(node, "notes", 12);
-            disk.fill();
+            fillWithReserve(disk, node);
+            node.journal.setSpaceCheck(() -> assertDoesNotThrow(retention::drop));
 
-            assertTrue(retention.drop());
+            saveUntilRefusedOrHelped(node);
 
             assertTrue(node.journal.firstIndex() > 1);
+            assertTrue(node.journal.stat().diskBytes() > 4 << 20);
+            retention.close();
         }
     }
 
     @Test
     void shouldKeepAnOlderJournalWhileASnapshotHoldsAllSpace() throws IOException {
         try (SmallDisk disk = SmallDisk.btrfs(directory);
-                StoredNode node = StoredNode.open(disk.path())) {
-            Retention retention = retention(node);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node)) {
             assertFalse(retention.drop());
             rewrite(node, "notes", 12);
             assertFalse(retention.drop());
             nanoTime.addAndGet(Duration.ofMinutes(1).toNanos());
             disk.snapshot();
             disk.fill();
+            node.journal.setSpaceCheck(() -> assertDoesNotThrow(retention::drop));
 
-            assertFalse(retention.drop());
+            saveUntilRefusedOrHelped(node);
 
             assertEquals(1, node.journal.firstIndex());
         }
     }
 
-    @Test
-    void shouldKeepTheArchiveUntilTheSpaceOfTheJournalHasReturned() throws IOException {
-        try (SmallDisk disk = SmallDisk.btrfs(directory);
-                StoredNode node = StoredNode.open(disk.path())) {
-            rewrite(node, "notes", 8);
-            archiveGrantAmidStatus(node);
-            Retention retention = retention(node);
-            disk.snapshot(); // which delays the return for as long as the test takes
-            disk.fillExcept(6 << 20);
+    /** Another program has taken the journal's reserve, too. */
+    private static void fillWithReserve(SmallDisk disk, StoredNode node) throws IOException {
+        Files.delete(node.data().journal().resolve(".queue/reserve"));
+        disk.fill();
+    }
 
-            assertTrue(retention.drop());
-            assertEquals(1, node.journal.stat().segments().size());
-            assertFalse(retention.drop());
+    /** One entry that needs more space than a segment has in advance. */
+    private Outcome trySave(StoredNode node) {
+        byte[] content = new byte[500_000];
+        random.nextBytes(content);
+        return node.trySubmit(new Mutation.Write(Location.of("notes"), 0, content));
+    }
 
-            assertTrue(node.archive.state().isPresent());
+    private void save(StoredNode node) {
+        assertTrue(trySave(node).isDone());
+    }
+
+    /** A full btrfs may still take some writes. */
+    private void saveUntilRefusedOrHelped(StoredNode node) {
+        boolean isSaved = true;
+        while (isSaved && node.journal.firstIndex() == 1) {
+            isSaved = trySave(node).isDone();
+        }
+    }
+
+    private static boolean hasGrant(StoredNode node) throws IOException {
+        try (OpenPast past = OpenPast.of(node.data())) {
+            return !past.changesOf("user.cfg").isEmpty();
         }
     }
 
@@ -259,8 +344,12 @@ class ScarceSpaceTest {
     }
 
     private Retention retention(StoredNode node) {
+        return retention(node, LIMITS);
+    }
+
+    private Retention retention(StoredNode node, History limits) {
         return new Retention(
-                LIMITS.on(node.data()),
+                limits.on(node.data()),
                 node.journal,
                 node.materializer,
                 node.archive,

@@ -148,22 +148,20 @@ public final class Converters {
 
     /**
      * Reads an age, a size, or both: {@code 30d}, {@code 512MiB}, {@code 12h,1GiB}. One that is
-     * missing keeps its default.
+     * missing stays as the data directory has it.
      */
     public static History history(String words) {
         History limits = History.DEFAULT;
-        boolean hasAge = false;
         try {
             for (String word : words.split(",", -1)) {
                 Optional<DurationText> length = DurationText.parse(word);
                 if (length.isPresent()) {
                     limits = limits.withAge(length.get().length());
-                    hasAge = true;
                 } else {
-                    limits = new History(limits.age(), bytes(word));
+                    limits = limits.withBytes(bytes(word));
                 }
             }
-            return hasAge ? limits : limits.withOnlySizeNamed();
+            return limits;
         } catch (IllegalArgumentException malformedOrTooSmall) {
             throw new TypeConversionException(
                     "give an age, a size or both, such as 30d, 12h or 30d,1GiB (units min h d w months years MiB GiB, at least 1min and 1MiB), not '%s'"

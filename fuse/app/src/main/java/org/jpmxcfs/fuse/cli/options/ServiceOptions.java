@@ -18,9 +18,8 @@ public final class ServiceOptions {
             paramLabel = "LIMITS",
             description =
                     "How much history to keep: an age, a size of the journal, or both. A"
-                            + " limit that you omit keeps its default"
-                            + " (default: 365d,4GiB, but more than 1GiB only while a tenth of the disk"
-                            + " stays free).")
+                            + " limit that you omit stays as it was last set for the data directory"
+                            + " (default: 365d,4GiB).")
     private History history = History.DEFAULT;
 
     @Option(

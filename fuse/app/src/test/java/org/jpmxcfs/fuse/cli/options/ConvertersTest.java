@@ -104,9 +104,7 @@ class ConvertersTest {
     void shouldLimitAHistoryOfWhichOnlyAgeOrSizeIsGiven() {
         assertEquals(History.DEFAULT.withAge(Duration.ofDays(90)), Converters.history("90d"));
         assertEquals("1096d,4GiB", Converters.history("3years").text());
-        assertEquals(
-                new History(Duration.ofDays(365), 2L << 30).withOnlySizeNamed(),
-                Converters.history("2GiB"));
+        assertEquals(History.DEFAULT.withBytes(2L << 30), Converters.history("2GiB"));
         assertEquals(new History(Duration.ofDays(365), 4L << 30), Converters.history("365d,4GiB"));
     }
 

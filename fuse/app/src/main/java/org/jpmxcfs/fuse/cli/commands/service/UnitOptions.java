@@ -93,6 +93,7 @@ public record UnitOptions(List<String> options) {
                 .flatMap(
                         former ->
                                 next.history()
+                                        .map(limits -> limits.after(former))
                                         .filter(limits -> limits.isBelow(former))
                                         .map(
                                                 limits ->
