@@ -32,6 +32,8 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.cli.options.Converters;
+import org.jpmxcfs.fuse.data.StoredLimits;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.log.NeedsRoot;
@@ -135,10 +137,12 @@ class NodeCommandTest {
             node.dropJournalUpTo(last);
             assertEquals(last + 1, node.journal.firstIndex());
         }
+        StoredLimits.store(Converters.history("1000d,9GiB"), data(old));
         requireSuccess(backUpWith(archive.toString(), "--unencrypted", "--with-history"));
 
         requireSuccess(restore("--yes"));
 
+        assertEquals("1000d,9GiB", StoredLimits.of(data(fresh)).text());
         CommandRun history = CommandRun.on(data(fresh), "history", GUEST, "-p");
         assertTrue(history.out().contains("-memory: 1024"), history::toString);
         requireSuccess(CommandRun.on(data(fresh), "journal", "verify"));

@@ -61,6 +61,9 @@ public record Manifest(
     /** The state that the journal begins with. */
     static final String BASE = "base.db";
 
+    /** The limits of that history, under a name that earlier versions accept. */
+    static final String LIMITS = JOURNAL + ".history-limits";
+
     static final int FORMAT = 2;
     static final int BYTES_MAX = 64 << 20;
 

@@ -128,6 +128,9 @@ public final class NodeFiles {
             if (Files.exists(data.base())) {
                 copy(data.base(), Manifest.BASE, Part.TREE);
             }
+            if (Files.exists(data.historyLimits())) {
+                copy(data.historyLimits(), Manifest.LIMITS, Part.TREE);
+            }
             if (open.lastIndex() < open.firstIndex()) {
                 throw notCopied("it has no entry");
             }

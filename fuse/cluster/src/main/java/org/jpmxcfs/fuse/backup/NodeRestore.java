@@ -168,6 +168,9 @@ public final class NodeRestore {
             if (Files.exists(content.resolve(Manifest.BASE))) {
                 DurableFiles.move(content.resolve(Manifest.BASE), data.base());
             }
+            if (Files.exists(content.resolve(Manifest.LIMITS))) {
+                DurableFiles.move(content.resolve(Manifest.LIMITS), data.historyLimits());
+            }
             DurableFiles.move(journal, data.journal());
             // Rebuilt from the journal. Without a database, a start would wait for the tree of a
             // cluster that the machine was in.
