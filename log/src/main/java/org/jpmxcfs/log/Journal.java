@@ -57,6 +57,12 @@ public interface Journal extends EntrySource, AutoCloseable {
     /** Deletes segments that hold only entries before {@code index} and that no reader needs. */
     void dropBefore(long index) throws JournalException;
 
+    /**
+     * Reports that a file of about this size could not be written to the journal's disk. If the
+     * disk lacks that space, the call may wait while the owner of the journal frees some.
+     */
+    default void awaitSpace(long bytes) {}
+
     /** The ballot saved last; {@link Ballot#NONE} when none was. */
     Ballot ballot();
 

@@ -31,6 +31,7 @@ import org.jpmxcfs.log.chronicle.SegmentLifecycle.Beginning;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.DirtyPages;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.log.util.Polling;
 import org.slf4j.Logger;
@@ -399,6 +400,17 @@ public final class ChronicleJournal implements Journal {
      */
     public void setSpaceCheck(Runnable check) {
         spaceCheck = check;
+    }
+
+    @Override
+    public void awaitSpace(long bytes) {
+        synchronized (writing) {
+            if (!isClosed && DiskSpace.freeBytes(config.directory()) < bytes) {
+                refusedBytes = bytes;
+                spaceCheck.run();
+                refusedBytes = 0;
+            }
+        }
     }
 
     /** See {@link SegmentWriter#append}. */

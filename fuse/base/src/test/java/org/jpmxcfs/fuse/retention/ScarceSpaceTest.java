@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.model.Outcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,23 @@ class ScarceSpaceTest {
                 assertTrue(retention.loss().contains("was deleted"), retention::loss);
             }
             assertTrue(hasGrant(node));
+        }
+    }
+
+    @Test
+    void shouldMakeSpaceForASnapshotOnlyIfItDoesNotFit() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node)) {
+            rewrite(node, "notes", 6);
+            node.journal.setSpaceCheck(() -> assertDoesNotThrow(retention::drop));
+            disk.fillExcept(2 << 20);
+
+            node.journal.awaitSpace(1 << 20);
+            assertEquals(1, node.journal.firstIndex());
+
+            node.journal.awaitSpace(3 << 20);
+            assertTrue(DiskSpace.freeBytes(disk.path()) >= 3 << 20);
         }
     }
 

@@ -47,6 +47,9 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     private static final long RELEASE_SECONDS_MAX = 5;
 
+    /** The disk space that a snapshot needs beside the state's own bytes. */
+    private static final long SNAPSHOT_MARGIN_BYTES = 1 << 20;
+
     private record SnapshotPart(long markIndex, long offset) {}
 
     private final Journal journal;
@@ -435,6 +438,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
                     "cannot create a snapshot of the tree for a node that is behind: {}; retrying",
                     e.getMessage(),
                     e);
+            journal.awaitSpace(2 * state.totalBytes() + SNAPSHOT_MARGIN_BYTES);
             return null;
         }
     }
@@ -489,6 +493,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         if (state.appliedIndex() >= mark.index()) {
             return true;
         }
+        journal.awaitSpace(snapshots.missingBytes() + SNAPSHOT_MARGIN_BYTES);
         try {
             marks.abandonInstall();
         } catch (IOException e) {

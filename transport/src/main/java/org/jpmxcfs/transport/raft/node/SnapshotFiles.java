@@ -151,6 +151,11 @@ final class SnapshotFiles {
         return incoming;
     }
 
+    /** How much of the incoming snapshot could not be stored. */
+    long missingBytes() {
+        return lastChunk.totalBytes() - incoming.toFile().length();
+    }
+
     void discardIncoming() {
         close(incomingChannel);
         incomingChannel = null;
