@@ -232,19 +232,22 @@ final class BaseKeeper {
     }
 
     private void replaceBaseByDraft() throws IOException {
-            DiskLimits disk = DiskLimits.of(data);
-            if (draft != null
-                    && disk.freeBytes() > draftBytes()
-                    && (isDraftCovered || disk.hasSpaceForBase())
-                    && tryToWrite(() -> Backups.copyWhole(draft, base))) {
-                isGivenUp = false;
-                discardDraft();
-            }
+        DiskLimits disk = DiskLimits.of(data);
+        if (draft != null
+                && disk.freeBytes() > draftBytes()
+                && (isDraftCovered || disk.hasSpaceForBase())
+                && tryToWrite(() -> Backups.copyWhole(draft, base))) {
+            isGivenUp = false;
+            discardDraft();
+        }
     }
 
     /** A snapshot or a repair may have replaced the base or the journal since. */
     private void discardOutdatedDraft() throws IOException {
-        if (draft != null && (Files.notExists(draft) || Files.exists(base) || DatabasePosition.indexOf(draft) + 1 < journal.firstIndex())) {
+        if (draft != null
+                && (Files.notExists(draft)
+                        || Files.exists(base)
+                        || DatabasePosition.indexOf(draft) + 1 < journal.firstIndex())) {
             discardDraft();
         }
     }
