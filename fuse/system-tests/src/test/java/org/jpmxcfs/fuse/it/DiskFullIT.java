@@ -15,8 +15,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
-import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
@@ -159,21 +157,15 @@ class DiskFullIT {
     void shouldRefuseNothingWhileThereIsHistoryToGiveUp(LoopDisk.Kind kind) throws Exception {
         // given
         makeDisk(kind);
+        Files.write(daemon.data("spare"), new byte[8 << 20]);
         daemon.startInForeground();
         // when: the node's own history would fill the disk twice, and then another program does
-        LargeSaves.replace(LargeSaves.to(daemon.mount("large")), 2 * DISK_BYTES);
-        acknowledged.put("large", LargeSaves.replaceOnFilledDisk(this::saveAsHistory, disk));
+        LargeSaves.Saver large = LargeSaves.to(daemon.mount("large"));
+        LargeSaves.replace(large, 2 * DISK_BYTES);
+        acknowledged.put("large", LargeSaves.replaceOnFilledDisk(large, disk));
         // then
-        Files.delete(daemon.data("ballast"));
+        Files.delete(daemon.data("spare"));
         requireAllAfterRestart();
-    }
-
-    /** An entry is history that may be given up only when the database has it. */
-    private void saveAsHistory(byte[] content) throws IOException {
-        LargeSaves.to(daemon.mount("large")).save(content);
-        if (Files.notExists(daemon.data("ballast"))) {
-            LiveMount.flush(new DataDirectory(daemon.data()));
-        }
     }
 
     @Test
@@ -211,11 +203,13 @@ class DiskFullIT {
         // given
         makeDisk(LoopDisk.Kind.BTRFS);
         daemon.startInForeground();
+        Files.write(daemon.data("spare"), new byte[16 << 20]);
         // when: the node's own history would fill the disk
         for (long saved = 0; saved < BTRFS_BYTES; saved += BIG) {
             Until.holds("saved", () -> tryWrite("large", BIG) == null);
         }
         // then
+        Files.delete(daemon.data("spare"));
         requireAllAfterRestart();
     }
 
