@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.retention.JournalPeers;
@@ -79,17 +81,22 @@ record OpenStorage(DataDirectory data, Recovery.Opened opened, Optional<MarkFile
         return materializer().tree();
     }
 
-    /** Its retention on a simulated clock, whose thread is not started. */
+    /** Its retention on a simulated clock, as if it had always run. Its thread is not started. */
     Retention retention(History limits, Archive archive, InstantSource clock, JournalPeers peers) {
-        return new Retention(
-                limits,
-                journal(),
-                materializer(),
-                archive,
-                data,
-                clock,
-                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
-                peers);
+        AtomicReference<InstantSource> time =
+                new AtomicReference<>(InstantSource.fixed(Instant.EPOCH));
+        Retention retention =
+                new Retention(
+                        limits,
+                        journal(),
+                        materializer(),
+                        archive,
+                        data,
+                        () -> time.get().instant(),
+                        () -> TimeUnit.MILLISECONDS.toNanos(time.get().millis()),
+                        peers);
+        time.set(clock);
+        return retention;
     }
 
     /** Other members that need no entry, so that the mark moves at once. */

@@ -165,13 +165,14 @@ class ReportedDamageTest {
     private long baseIndexAfter(Path copy, ThrowingConsumer<Runnable> runner) throws IOException {
         FileTree.delete(copy);
         DataDirectory copied = new DataDirectory(DirectoryCopy.EXACT.copy(directory, copy));
-        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+        AtomicReference<Instant> now =
+                new AtomicReference<>(Instant.now().plus(Duration.ofDays(2)));
         History limits = new History(Duration.ofDays(1), 1 << 30);
         try (OpenStorage node = OpenStorage.of(copied, now::get, notice -> {});
                 Archive archive =
                         StoredNode.archiveOf(copied, node.journal(), node.materializer());
                 Retention retention = node.retention(limits, archive, now::get, node.peers())) {
-            now.set(now.get().plus(Duration.ofDays(2)));
+            now.set(now.get().plus(limits.steadyTime()));
             assertDoesNotThrow(
                     () -> runner.accept(() -> assertTrue(assertDoesNotThrow(retention::drop))));
             assertTrue(
