@@ -26,6 +26,9 @@ class PurgeListTest {
     void shouldDeleteEachFileOfTheDataDirectoryThatIsOurs() throws Exception {
         Set<String> names = namesIn(new DataDirectory(directory));
         assertTrue(names.contains("journal"), names::toString);
+        names.add("config.db-failed");
+        names.add("config.db.2027-01-05T150405Z");
+        names.add("config.db.2027-01-05T150405Z.damaged-2");
         for (String name : names) {
             Files.createFile(directory.resolve(name));
         }
