@@ -16,13 +16,15 @@ final class IoErrors {
         if (e instanceof JournalException known) {
             return known;
         }
-        String remedy =
-                e instanceof AccessDeniedException
-                        ? ""
-                        : "; "
-                                + SystemError.remedyOfFileSystem(e)
-                                        .orElse("check the disk and restart");
+        String remedy = remedy(e, "check the disk and restart");
         return new JournalException(Reason.FAILED, what + ": " + FailureText.of(e) + remedy, e);
+    }
+
+    /** The text of a denied access has its own remedy. */
+    private static String remedy(Throwable cause, String usual) {
+        return cause instanceof AccessDeniedException
+                ? ""
+                : "; " + SystemError.remedyOfFileSystem(cause).orElse(usual);
     }
 
     /** The exception for an operation that writes, and may have found the disk full. */
@@ -35,14 +37,11 @@ final class IoErrors {
         if (cause instanceof IOException e && SystemError.isDiskFull(e)) {
             return full(directory, e);
         }
+        String reason = cause instanceof IOException e ? FailureText.of(e) : cause.toString();
         return new JournalException(
                 Reason.UNAVAILABLE,
-                "%s: %s; changes are refused until a later attempt succeeds: %s"
-                        .formatted(
-                                what,
-                                cause instanceof IOException e ? FailureText.of(e) : cause,
-                                SystemError.remedyOfFileSystem(cause)
-                                        .orElse("check the disk (see 'dmesg')")),
+                "%s: %s%s; changes are refused until a later attempt succeeds"
+                        .formatted(what, reason, remedy(cause, "check the disk (see 'dmesg')")),
                 cause);
     }
 

@@ -280,7 +280,10 @@ public record NodeStatus(
                 && troubles.stream().noneMatch(said -> said.contains(journal.lastError))) {
             add(troubles, "journal: ", journal.lastError);
         }
-        if (database != null) {
+        // A flush begins with a sync of the journal, and so fails with the journal's error.
+        if (database != null
+                && isSaid(database.lastError)
+                && troubles.stream().noneMatch(said -> said.contains(database.lastError))) {
             add(troubles, "the database cannot be written: ", database.lastError);
         }
         return troubles;
