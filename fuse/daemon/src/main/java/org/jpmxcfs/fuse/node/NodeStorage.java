@@ -131,7 +131,10 @@ final class NodeStorage extends NodePart {
             MovedHistory.ofObserver(config.data());
         }
         if (config.engine() == Engine.LOCAL) {
-            NodeRecord node = NodeRecord.change(config.data(), NodeStorage::servingAlone);
+            NodeRecord node = NodeRecord.of(config.data());
+            if (!servingAlone(node).equals(node)) { // only that needs a writable disk
+                node = NodeRecord.change(config.data(), NodeStorage::servingAlone);
+            }
             if (node.state() instanceof NodeState.Member) {
                 notices.accept(
                         "%s belongs to a Raft member, which after --local no longer starts in its cluster, even if nothing is written: unless the directory is a copy, the member must leave and join again; see docs/nodes.md#let-a-member-join-again"
