@@ -46,6 +46,7 @@ class PagesTest {
         List<Path> pages = new ArrayList<>(Pages.manual());
         pages.add(Pages.README);
         pages.add(CONTRIBUTING);
+        pages.add(Pages.README.resolveSibling("CHANGELOG.md"));
         return pages;
     }
 
