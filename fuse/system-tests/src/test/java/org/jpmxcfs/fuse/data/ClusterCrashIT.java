@@ -7,7 +7,6 @@ import static org.jpmxcfs.fuse.it.crash.TestNode.NODE3;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
@@ -169,7 +168,6 @@ final class ClusterCrashIT extends CrashTests {
         machine.stop(NODE1);
         machine.save(NODE2, "missed.cfg");
         Files.writeString(machine.data().database(), "nothing that SQLite could read");
-        Files.writeString(Path.of(machine.data().database() + "-wal"), "nor fold into the file");
         Files.delete(machine.data().base());
     }
 

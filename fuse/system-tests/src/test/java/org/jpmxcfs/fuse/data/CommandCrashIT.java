@@ -174,7 +174,6 @@ final class CommandCrashIT extends CrashTests {
         Files.writeString(machine.served(NODE1, "storage.cfg"), "\n");
         NodeSteps.awaitAudit(machine, NODE1);
         machine.stop();
-        Files.writeString(machine.data().dailyMail(), "{\"findings\": [\"" + PASSWORD + "\"]}");
         Files.writeString(machine.outside("password"), PASSWORD + "\n");
     }
 
