@@ -69,6 +69,10 @@ final class MemberCrashIT extends CrashTests {
         Step alone = CrashMachine::serveAlone;
         Step restore = machine -> NodeSteps.restore(machine, "--new-cluster=other");
         return List.of(
+                Procedure.of(
+                        "a full disk with a backup by hard links",
+                        member.then(MemberCrashIT::linkMark).then(MemberCrashIT::fillDisk),
+                        machine -> NodeSteps.runOnce(machine, "full.cfg")),
                 Procedure.of("a member that serves alone", member, alone.then(start))
                         .recoveredBy(clear.then(NodeSteps::leaveCluster).then(start)),
                 Procedure.of(
@@ -92,10 +96,13 @@ final class MemberCrashIT extends CrashTests {
         Files.writeString(machine.file("/etc/corosync/corosync.conf"), FOREIGN_CONF);
     }
 
-    /** The mark has a second name in a backup, and a crash has interrupted an earlier exchange. */
+    private static void linkMark(CrashMachine machine) throws Exception {
+        Files.createLink(machine.file("/var/lib/mark-in-backup"), machine.data().mark());
+    }
+
+    /** A crash has interrupted an earlier exchange of the mark with a spare file. */
     private static void fillDisk(CrashMachine machine) throws Exception {
         Path mark = machine.data().mark();
-        Files.createLink(machine.file("/var/lib/mark-in-backup"), mark);
         Files.move(Path.of(mark + ".spare2"), Path.of(mark + ".replaced"));
         machine.inject(CallFailure.ofCreation(".*/mark[.]json[.]new"));
     }
