@@ -502,7 +502,7 @@ enum SabotageKind {
             "what a killed writer has left counts as synced",
             "own rule",
             "log.chronicle.SegmentLifecycle",
-            "sync.segmentBegun(syncedIndex);",
+            "sync.syncedUpTo(syncedIndex);",
             "",
             JournalScenario.POWER_CUT,
             200),
