@@ -169,6 +169,7 @@ public final class LossyDisk {
         } finally {
             isKilling = false;
         }
+        Files.deleteIfExists(directory.resolve(".failed")); // of a close on an interrupted file
         for (Map.Entry<Path, byte[]> file : written.entrySet()) {
             Files.write(file.getKey(), file.getValue());
         }
