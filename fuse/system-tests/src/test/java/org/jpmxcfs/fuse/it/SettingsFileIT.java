@@ -130,8 +130,15 @@ class SettingsFileIT {
 
             // then
             assertTrue(declined.shown().contains("are removed: " + OPTIONS), declined::shown);
-            assertTrue(declined.shown().contains("from 1096d,4GiB to 365d,4GiB"), declined::shown);
+            assertFalse(declined.shown().contains("is lowered"), declined::shown);
             assertEquals(1, declined.status(), declined::shown);
+            assertEquals(OPTIONS, unit.options());
+
+            // when a limit is named
+            TypedCommand lowering = TypedCommand.of(BASH, install.formatted("--history=1y"), "n");
+
+            // then
+            assertTrue(lowering.shown().contains("from 1096d,4GiB to 365d,4GiB"), lowering::shown);
             assertEquals(OPTIONS, unit.options());
 
             // when a script runs it
