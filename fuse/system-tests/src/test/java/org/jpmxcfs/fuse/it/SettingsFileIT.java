@@ -135,7 +135,7 @@ class SettingsFileIT {
             assertEquals(OPTIONS, unit.options());
 
             // when a limit is named
-            TypedCommand lowering = TypedCommand.of(BASH, install.formatted("--history=1y"), "n");
+            TypedCommand lowering = TypedCommand.of(BASH, install.formatted("--history=365d"), "n");
 
             // then
             assertTrue(lowering.shown().contains("from 1096d,4GiB to 365d,4GiB"), lowering::shown);
