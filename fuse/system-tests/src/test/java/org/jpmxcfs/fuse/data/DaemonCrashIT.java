@@ -82,7 +82,9 @@ final class DaemonCrashIT extends CrashTests {
         Step create = NodeSteps::createNode;
         return List.of(
                 Procedure.of("a journal on ZFS", create, DaemonCrashIT::writeAsOnZfs),
-                Procedure.of("a deleted open segment", create, DaemonCrashIT::deleteOpenSegment),
+                Procedure.of("a deleted open segment", create, DaemonCrashIT::deleteOpenSegment)
+                        .repairingDamage()
+                        .saying("they were rewritten"),
                 Procedure.of(
                         "many segments",
                         create.then(DaemonCrashIT::restartOften),
@@ -137,9 +139,13 @@ final class DaemonCrashIT extends CrashTests {
         machine.stop();
     }
 
+    /** Until the daemon has written the segment again, only its process holds that file. */
     private static void deleteOpenSegment(CrashMachine machine) throws Exception {
         machine.start();
-        Files.delete(DamagedFiles.newest(machine.data().path()));
+        Path segment = DamagedFiles.newest(machine.data().path());
+        Files.delete(segment);
+        Until.holdsWithin(
+                CrashMachine.READY_WITHIN, () -> segment + " exists", () -> Files.exists(segment));
         machine.saveAndSync("synced.cfg");
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
  *     stopped by then
  * @param messages texts that the program must print in an undisturbed run
  * @param isDurable whether a mere start recovers from a power failure right after the steps
+ * @param mayReportDamage whether a recovery may find damage that an undisturbed run repairs in time
  */
 public record Procedure(
         String name,
@@ -24,7 +25,8 @@ public record Procedure(
         boolean isWritable,
         Probe probe,
         List<String> messages,
-        boolean isDurable) {
+        boolean isDurable,
+        boolean mayReportDamage) {
 
     @FunctionalInterface
     public interface Step {
@@ -55,33 +57,82 @@ public record Procedure(
                 true,
                 machine -> "nothing",
                 List.of(),
+                false,
                 false);
     }
 
     public Procedure recoveredBy(Step other) {
         return new Procedure(
-                name, preparation, steps, other, isWritable, probe, messages, isDurable);
+                name,
+                preparation,
+                steps,
+                other,
+                isWritable,
+                probe,
+                messages,
+                isDurable,
+                mayReportDamage);
     }
 
     /** The same for a node that has no quorum in the end. */
     public Procedure endingReadOnly() {
-        return new Procedure(name, preparation, steps, recovery, false, probe, messages, isDurable);
+        return new Procedure(
+                name,
+                preparation,
+                steps,
+                recovery,
+                false,
+                probe,
+                messages,
+                isDurable,
+                mayReportDamage);
     }
 
     public Procedure comparing(Probe other) {
         return new Procedure(
-                name, preparation, steps, recovery, isWritable, other, messages, isDurable);
+                name,
+                preparation,
+                steps,
+                recovery,
+                isWritable,
+                other,
+                messages,
+                isDurable,
+                mayReportDamage);
     }
 
     /** The same for a procedure with a damage, which must state what the program says about it. */
     public Procedure saying(String... texts) {
         return new Procedure(
-                name, preparation, steps, recovery, isWritable, probe, List.of(texts), isDurable);
+                name,
+                preparation,
+                steps,
+                recovery,
+                isWritable,
+                probe,
+                List.of(texts),
+                isDurable,
+                mayReportDamage);
     }
 
     /** The same for a command that nobody repeats once it has reported success. */
     public Procedure durable() {
-        return new Procedure(name, preparation, steps, recovery, isWritable, probe, messages, true);
+        return new Procedure(
+                name,
+                preparation,
+                steps,
+                recovery,
+                isWritable,
+                probe,
+                messages,
+                true,
+                mayReportDamage);
+    }
+
+    /** The same for steps that damage a file of a running daemon, which then repairs it. */
+    public Procedure repairingDamage() {
+        return new Procedure(
+                name, preparation, steps, recovery, isWritable, probe, messages, isDurable, true);
     }
 
     @Override

@@ -58,6 +58,9 @@ final class RecoveryCheck {
         procedure.recovery().on(machine);
         String said = machine.programs().messagesSince(logPosition);
         trueClaims = claimsSince(logPosition);
+        if (procedure.mayReportDamage()) {
+            trueClaims.add("damage");
+        }
         undisturbed = examineAndStop();
         for (String text : procedure.messages()) {
             assertTrue(said.contains(text), () -> "'" + text + "' is not in:\n" + said);
