@@ -2,12 +2,15 @@ package org.jpmxcfs.fuse.data;
 
 import static org.jpmxcfs.fuse.it.crash.TestNode.NODE1;
 import static org.jpmxcfs.fuse.it.crash.TestNode.NODE2;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.archive.ArchiveFiles;
 import org.jpmxcfs.fuse.history.view.ReleasedData;
 import org.jpmxcfs.fuse.it.crash.CallFailure;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
@@ -16,6 +19,8 @@ import org.jpmxcfs.fuse.it.crash.CrashTests;
 import org.jpmxcfs.fuse.it.crash.Procedure;
 import org.jpmxcfs.fuse.it.crash.Procedure.Step;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +31,8 @@ final class DaemonCrashIT extends CrashTests {
                     "a start, writes, a flush and a stop",
                     NodeSteps::createNode,
                     DaemonCrashIT::writeAndFlush);
+
+    private static final String STRAY_CONTENT = "written without a mount\n";
 
     private static final List<String> RELEASES =
             List.of(
@@ -81,6 +88,11 @@ final class DaemonCrashIT extends CrashTests {
     protected List<Procedure> rareProcedures() {
         Step create = NodeSteps::createNode;
         return List.of(
+                Procedure.of(
+                                "an index of entries that the journal lacks",
+                                create.then(DaemonCrashIT::keepOnlyLaterIndex),
+                                CrashMachine::start)
+                        .comparing(DaemonCrashIT::requireNoIndex),
                 Procedure.of("a journal on ZFS", create, DaemonCrashIT::writeAsOnZfs),
                 Procedure.of("a deleted open segment", create, DaemonCrashIT::deleteOpenSegment)
                         .repairingDamage()
@@ -88,7 +100,32 @@ final class DaemonCrashIT extends CrashTests {
                 Procedure.of(
                         "many segments",
                         create.then(DaemonCrashIT::restartOften),
-                        DaemonCrashIT::listSegments));
+                        DaemonCrashIT::listSegments),
+                Procedure.of(
+                                "a higher limit",
+                                create.then(m -> NodeSteps.raiseLimit(m, "2y")),
+                                m -> NodeSteps.raiseLimit(m, "3y"))
+                        .comparing(DaemonCrashIT::requireEitherLimit),
+                Procedure.of(
+                                "the first part of the index",
+                                create.then(DaemonCrashIT::loseIndex),
+                                NodeSteps::startAndAwaitIndex)
+                        .recoveredBy(NodeSteps::startAndAwaitIndex)
+                        .comparing(machine -> NodeSteps.verifyHistory(machine, NODE1)),
+                Procedure.of(
+                                "the first archive",
+                                DaemonCrashIT::beginHistory,
+                                DaemonCrashIT::beginArchive)
+                        .comparing(machine -> NodeSteps.verifyHistory(machine, NODE1)),
+                Procedure.of("a failed sync of the database", create, DaemonCrashIT::failToFlush)
+                        .saying("rebuilt from the journal", "disk I/O error"),
+                Procedure.of(
+                                "stray files",
+                                create.then(DaemonCrashIT::writeStrayFile),
+                                CrashMachine::start)
+                        .recoveredBy(DaemonCrashIT::collectStrayFile)
+                        .durable()
+                        .comparing(DaemonCrashIT::requireStrayFile));
     }
 
     @Test
@@ -180,6 +217,89 @@ final class DaemonCrashIT extends CrashTests {
         machine.churn(NODE1, CrashMachine.HISTORY_BYTES / 4);
         NodeSteps.awaitDeletion(machine, NODE1, firstIndex);
         machine.saveAndSync("after.cfg");
+    }
+
+    private static void beginHistory(CrashMachine machine) throws Exception {
+        machine.limitHistory();
+        NodeSteps.createNode(machine);
+        machine.start();
+        NodeSteps.awaitAudit(machine, NODE1);
+        machine.churn(NODE1, CrashMachine.HISTORY_BYTES / 4);
+        machine.stop();
+        assertFalse(new ArchiveFiles(machine.data().journal()).exists());
+    }
+
+    private static void beginArchive(CrashMachine machine) throws Exception {
+        machine.start();
+        machine.saveAndSync("before.cfg");
+        ArchiveFiles archive = new ArchiveFiles(machine.data().journal());
+        for (int i = 0; i < 16 && !archive.exists(); i++) {
+            machine.churn(NODE1, CrashMachine.HISTORY_BYTES / 16);
+        }
+        Until.holdsWithin(CrashMachine.READY_WITHIN, () -> "the archive exists", archive::exists);
+        machine.saveAndSync("after.cfg");
+    }
+
+    /** A start without the option keeps the stored limit, which is the former or the new one. */
+    private static String requireEitherLimit(CrashMachine machine) {
+        long years = StoredLimits.of(machine.data()).age().toDays() / 365;
+        assertTrue(years == 2 || years == 3, () -> years + " years");
+        return "kept";
+    }
+
+    private static void loseIndex(CrashMachine machine) throws Exception {
+        NodeSteps.indexHistory(machine);
+        FileTree.delete(HistoryIndex.in(machine.data().journal()));
+    }
+
+    private static void keepOnlyLaterIndex(CrashMachine machine) throws Exception {
+        Path older = machine.outside("older");
+        Path data = machine.data().path();
+        Path index = HistoryIndex.in(machine.data().journal());
+        FileTree.copy(data, older);
+        NodeSteps.indexHistory(machine);
+        Files.move(index, older.resolve(data.relativize(index)));
+        FileTree.delete(data);
+        Files.move(older, data);
+    }
+
+    private static String requireNoIndex(CrashMachine machine) throws IOException {
+        assertFalse(
+                NodeSteps.hasFile(HistoryIndex.in(machine.data().journal()), "*.{steps,state}"));
+        return "deleted";
+    }
+
+    private static void failToFlush(CrashMachine machine) throws Exception {
+        machine.flushEarly();
+        machine.start();
+        machine.saveAndSync("before-error.cfg");
+        NodeSteps.awaitFlush(machine);
+        machine.inject(CallFailure.ofSync(".*/config[.]db(-wal)?"));
+        machine.saveAndSync("after-error.cfg");
+        NodeSteps.awaitFlush(machine);
+        machine.stop();
+    }
+
+    private static void writeStrayFile(CrashMachine machine) throws IOException {
+        machine.addOption("--move-stray");
+        Files.writeString(machine.served(NODE1, "stray.cfg"), STRAY_CONTENT);
+    }
+
+    /** A state lacks the bare mount point, which has its file until the copy is complete. */
+    private static void collectStrayFile(CrashMachine machine) throws IOException {
+        if (new StrayFiles(machine.data()).names().isEmpty()) {
+            writeStrayFile(machine);
+            machine.startProcess();
+        } else {
+            machine.start();
+        }
+    }
+
+    private static String requireStrayFile(CrashMachine machine) throws IOException {
+        return NodeSteps.requireCopy(
+                machine,
+                NODE1.dataDir() + "/" + machine.data().stray().getFileName(),
+                STRAY_CONTENT);
     }
 
     private static void unpack(String release, CrashMachine machine) throws IOException {

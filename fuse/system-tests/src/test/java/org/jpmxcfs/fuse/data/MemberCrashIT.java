@@ -1,12 +1,18 @@
 package org.jpmxcfs.fuse.data;
 
 import static org.jpmxcfs.fuse.data.NodeSteps.ADDRESS;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.List;
+import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
+import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.it.crash.CallFailure;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
@@ -16,6 +22,10 @@ import org.jpmxcfs.fuse.it.crash.TestNode;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.Prerequisites;
+import org.jpmxcfs.transport.pki.Authority;
+import org.jpmxcfs.transport.pki.Certificates;
+import org.jpmxcfs.transport.pki.Pem;
+import org.jpmxcfs.transport.raft.node.LinkIdentity;
 
 /** A crash at any moment of what the only member of a cluster and its administrator do. */
 final class MemberCrashIT extends CrashTests {
@@ -70,6 +80,11 @@ final class MemberCrashIT extends CrashTests {
         Step restore = machine -> NodeSteps.restore(machine, "--new-cluster=other");
         return List.of(
                 Procedure.of(
+                                "the renewal of a certificate",
+                                member.then(MemberCrashIT::shortenCertificate),
+                                start)
+                        .comparing(MemberCrashIT::requireRenewed),
+                Procedure.of(
                         "a full disk with a backup by hard links",
                         member.then(MemberCrashIT::linkMark).then(MemberCrashIT::fillDisk),
                         machine -> NodeSteps.runOnce(machine, "full.cfg")),
@@ -90,6 +105,27 @@ final class MemberCrashIT extends CrashTests {
                                 restore)
                         .recoveredBy(restore.then(start))
                         .durable());
+    }
+
+    private static void shortenCertificate(CrashMachine machine) throws Exception {
+        LinkIdentity link = ClusterFiles.in(machine.data()).load().link();
+        machine.start();
+        String key = Files.readString(machine.served(TestNode.NODE1, ClusterAuthority.KEY_PATH));
+        machine.stop();
+        X509Certificate ending =
+                Authority.of(Pem.privateKey("the tree", key), link.authority(), new SecureRandom())
+                        .issue(
+                                "node1",
+                                link.certificate().getPublicKey(),
+                                30,
+                                InstantSource.system());
+        Files.writeString(machine.data().cluster().resolve("node.crt"), Pem.of(ending));
+    }
+
+    private static String requireRenewed(CrashMachine machine) throws Exception {
+        LinkIdentity link = ClusterFiles.in(machine.data()).load().link();
+        assertFalse(Certificates.isRenewalDue(link.certificate(), InstantSource.system()));
+        return "renewed";
     }
 
     private static void writeForeignConf(CrashMachine machine) throws Exception {

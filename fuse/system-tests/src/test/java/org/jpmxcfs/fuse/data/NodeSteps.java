@@ -3,19 +3,24 @@ package org.jpmxcfs.fuse.data;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.TestNode;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 
 /** Steps that the procedures of several crash tests share. */
 final class NodeSteps {
@@ -24,6 +29,9 @@ final class NodeSteps {
 
     /** Stands in for the root directory, so that a command leaves the test's machine alone. */
     static final String ROOT = "/var/lib/machine";
+
+    private static final int INDEXED_ENTRIES = 17_000;
+    private static final int UNKNOWN_LOG_VERSION = 1;
 
     private NodeSteps() {}
 
@@ -100,11 +108,75 @@ final class NodeSteps {
         Until.holds(node + " has begun its hash chain", () -> Files.exists(chain));
     }
 
+    /** A node carries out a resumed redaction, or that of another node, in the background. */
+    static void awaitRedaction(CrashMachine machine, TestNode node) {
+        DataDirectory data = new DataDirectory(machine.file(node.dataDir()));
+        Until.holdsWithin(
+                CrashMachine.READY_WITHIN,
+                () -> node + " has ended the redaction",
+                () -> RedactedEntries.of(data).count() > 0);
+    }
+
     /** A probe for procedures that write the files of the audit, the archive or the view. */
     static String verifyHistory(CrashMachine machine, TestNode node) throws Exception {
         machine.run("history", node.dataDirOption());
         machine.run("audit", "verify", node.dataDirOption());
         return "verified";
+    }
+
+    /** Leaves a stopped node that has stored an age limit above the default. */
+    static void raiseLimit(CrashMachine machine, String age) throws Exception {
+        History former = StoredLimits.of(machine.data());
+        machine.addOption("--history=" + age);
+        machine.start();
+        machine.clearOptions();
+        Until.holds("the limit is stored", () -> !StoredLimits.of(machine.data()).equals(former));
+        machine.stop();
+    }
+
+    /** Leaves a stopped node whose history is long enough to have an index. */
+    static void indexHistory(CrashMachine machine) throws Exception {
+        machine.start();
+        awaitAudit(machine, TestNode.NODE1);
+        Path directory = machine.served(TestNode.NODE1, "passing");
+        while (machine.status(TestNode.NODE1).journal().lastIndex() < INDEXED_ENTRIES) {
+            for (int i = 0; i < 100; i++) {
+                Files.delete(Files.createDirectory(directory));
+            }
+        }
+        machine.stop();
+        startAndAwaitIndex(machine);
+        machine.stop();
+    }
+
+    static void startAndAwaitIndex(CrashMachine machine) throws IOException {
+        machine.start();
+        Path index = HistoryIndex.in(machine.data().journal());
+        Until.holdsWithin(
+                CrashMachine.READY_WITHIN,
+                () -> index + " has a part",
+                () -> Files.exists(index) && hasFile(index, "*.steps"));
+    }
+
+    static boolean hasFile(Path directory, String glob) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+            return files.iterator().hasNext();
+        }
+    }
+
+    /** SQLite would fold any log that it understands, even into an unreadable database. */
+    static void makeLogUnknown(CrashMachine machine) throws IOException {
+        Path log = Path.of(machine.data().database() + "-wal");
+        ByteBuffer header = ByteBuffer.allocate(32);
+        header.putInt(0x377f0683).putInt(UNKNOWN_LOG_VERSION).putInt(4096);
+        int first = 0;
+        int second = 0;
+        for (int at = 0; at < 24; at += 8) {
+            first += header.getInt(at) + second;
+            second += header.getInt(at + 4) + first;
+        }
+        header.putInt(24, first).putInt(28, second);
+        Files.write(log, header.array(), StandardOpenOption.WRITE);
     }
 
     static void editGuest(Path database, String content) throws SQLException {

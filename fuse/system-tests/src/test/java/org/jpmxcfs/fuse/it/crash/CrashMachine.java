@@ -89,6 +89,11 @@ public final class CrashMachine implements AutoCloseable {
         options.add("--local");
     }
 
+    /** Gives later starts another option of {@code mount}. */
+    public void addOption(String option) {
+        options.add(option);
+    }
+
     public void clearOptions() {
         options.clear();
     }
