@@ -17,11 +17,12 @@ import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
 import org.jpmxcfs.fuse.it.crash.Procedure;
 import org.jpmxcfs.fuse.it.crash.Procedure.Step;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.FileTree;
 
 /** A crash at any moment of a command that changes the data directory of a single node. */
 final class CommandCrashIT extends CrashTests {
-    private static final String PASSWORD = "hunter2hunter2";
+    static final String PASSWORD = "hunter2hunter2";
 
     private static final String SETTINGS = ROOT + "/etc/default/jpmxcfs";
     private static final String HOST_KEY = ROOT + "/etc/ssh/ssh_host_ed25519_key";
@@ -59,7 +60,18 @@ final class CommandCrashIT extends CrashTests {
                 repeatable("node restore --into", CommandCrashIT::backUp, CommandCrashIT::unpack)
                         .comparing(CommandCrashIT::requireUnpacked),
                 repeatable("node rename", CommandCrashIT::nameMachine, CommandCrashIT::rename)
-                        .comparing(CommandCrashIT::requireRenamed));
+                        .comparing(CommandCrashIT::requireRenamed),
+                repeatable(
+                                "node restore with limits",
+                                CommandCrashIT::backUpLimits,
+                                NodeSteps::restore)
+                        .comparing(CommandCrashIT::requireRestoredLimits),
+                Procedure.of(
+                                "a redaction of a log line, the index and the mail",
+                                CommandCrashIT::spreadPassword,
+                                machine -> redact(machine, "--yes"))
+                        .recoveredBy(CommandCrashIT::finishRedaction)
+                        .comparing(CommandCrashIT::requireNoLeak));
     }
 
     /** A command on a stopped node, which the administrator runs again after the crash. */
@@ -94,6 +106,17 @@ final class CommandCrashIT extends CrashTests {
         }
         machine.stop();
         NodeSteps.damageEntryOf(segment);
+    }
+
+    private static void backUpLimits(CrashMachine machine) throws Exception {
+        NodeSteps.raiseLimit(machine, "3y");
+        NodeSteps.backUp(machine);
+        Files.delete(machine.data().historyLimits());
+    }
+
+    private static String requireRestoredLimits(CrashMachine machine) {
+        assertEquals(3, StoredLimits.of(machine.data()).age().toDays() / 365);
+        return "restored";
     }
 
     /** The backup has several segments, a file that is edited later, and a lost directory. */
@@ -177,9 +200,31 @@ final class CommandCrashIT extends CrashTests {
         Files.writeString(machine.outside("password"), PASSWORD + "\n");
     }
 
+    private static void spreadPassword(CrashMachine machine) throws Exception {
+        leakPassword(machine);
+        try (StoppedNode node = StoppedNode.open(machine.data(), notice -> {})) {
+            String line = "update storage: -password " + PASSWORD;
+            node.sequencer()
+                    .submit(
+                            new Mutation.LogMessage(
+                                    6, 100, "node1", "root@pam", "pvedaemon", line));
+        }
+        NodeSteps.indexHistory(machine);
+        Files.writeString(machine.data().dailyMail(), "{\"findings\": [\"" + PASSWORD + "\"]}");
+    }
+
+    private static void finishRedaction(CrashMachine machine) throws Exception {
+        redact(machine, "--json");
+        NodeSteps.awaitRedaction(machine, NODE1);
+    }
+
     /** With {@code --json}, the command needs no history process. */
     private static void redact(CrashMachine machine, String option) throws Exception {
         machine.start();
+        requestRedaction(machine, option);
+    }
+
+    static void requestRedaction(CrashMachine machine, String option) throws Exception {
         NodeSteps.repeat(
                 machine,
                 "no past version of a file",
@@ -190,7 +235,7 @@ final class CommandCrashIT extends CrashTests {
                 option);
     }
 
-    private static List<Path> requireNoLeak(CrashMachine machine) throws Exception {
+    static List<Path> requireNoLeak(CrashMachine machine) throws Exception {
         NodeSteps.verifyHistory(machine, NODE1);
         List<Path> leaks = new ArrayList<>();
         try (Stream<Path> files = Files.walk(machine.file("/var/lib"))) {
