@@ -7,6 +7,7 @@ import static org.jpmxcfs.fuse.it.crash.TestNode.NODE3;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
@@ -38,6 +39,18 @@ final class ClusterCrashIT extends CrashTests {
                 Procedure.of("a member's lost tree", ClusterCrashIT::loseTree, catchUp)
                         .saying("copies the tree of another member")
                         .recoveredBy(ClusterCrashIT::startAll));
+    }
+
+    @Override
+    protected List<Procedure> rareProcedures() {
+        return List.of(
+                Procedure.of(
+                                "a member's lost tree with a log",
+                                ClusterCrashIT::loseTreeWithLog,
+                                ClusterCrashIT::catchUp)
+                        .saying("copies the tree of another member")
+                        .recoveredBy(ClusterCrashIT::startAll)
+                        .comparing(ClusterCrashIT::requireKeptLog));
     }
 
     /** Leaves node2 running as the first member, and node1 stopped with a guest. */
@@ -169,6 +182,17 @@ final class ClusterCrashIT extends CrashTests {
         machine.save(NODE2, "missed.cfg");
         Files.writeString(machine.data().database(), "nothing that SQLite could read");
         Files.delete(machine.data().base());
+    }
+
+    private static void loseTreeWithLog(CrashMachine machine) throws Exception {
+        loseTree(machine);
+        Files.write(Path.of(machine.data().database() + "-wal"), new byte[8 << 10]);
+        NodeSteps.makeLogUnknown(machine);
+    }
+
+    private static String requireKeptLog(CrashMachine machine) throws Exception {
+        assertTrue(NodeSteps.hasFile(machine.data().path(), "config.db.2*-wal"));
+        return "kept";
     }
 
     private static void startAll(CrashMachine machine) throws Exception {

@@ -22,7 +22,7 @@ import org.jpmxcfs.log.util.FileTree;
 
 /** A crash at any moment of a command that changes the data directory of a single node. */
 final class CommandCrashIT extends CrashTests {
-    static final String PASSWORD = "hunter2hunter2";
+    private static final String PASSWORD = "hunter2hunter2";
 
     private static final String SETTINGS = ROOT + "/etc/default/jpmxcfs";
     private static final String HOST_KEY = ROOT + "/etc/ssh/ssh_host_ed25519_key";
@@ -221,10 +221,6 @@ final class CommandCrashIT extends CrashTests {
     /** With {@code --json}, the command needs no history process. */
     private static void redact(CrashMachine machine, String option) throws Exception {
         machine.start();
-        requestRedaction(machine, option);
-    }
-
-    static void requestRedaction(CrashMachine machine, String option) throws Exception {
         NodeSteps.repeat(
                 machine,
                 "no past version of a file",
@@ -235,7 +231,7 @@ final class CommandCrashIT extends CrashTests {
                 option);
     }
 
-    static List<Path> requireNoLeak(CrashMachine machine) throws Exception {
+    private static List<Path> requireNoLeak(CrashMachine machine) throws Exception {
         NodeSteps.verifyHistory(machine, NODE1);
         List<Path> leaks = new ArrayList<>();
         try (Stream<Path> files = Files.walk(machine.file("/var/lib"))) {

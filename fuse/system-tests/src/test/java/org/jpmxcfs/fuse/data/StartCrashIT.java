@@ -4,13 +4,11 @@ import static org.jpmxcfs.fuse.data.NodeSteps.GUEST;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +30,6 @@ import org.jpmxcfs.materializer.tree.Attributes;
 final class StartCrashIT extends CrashTests {
     private static final String HOST_CONF = "/etc/corosync/corosync.conf";
     private static final long REPORTED_INDEX = 1_000;
-    private static final int UNKNOWN_LOG_VERSION = 1;
 
     /**
      * What a start must preserve besides the files.
@@ -204,18 +201,7 @@ final class StartCrashIT extends CrashTests {
     private static void destroyDatabaseAfterKill(CrashMachine machine) throws Exception {
         NodeSteps.runUntilKill(machine);
         Files.writeString(machine.data().database(), "nothing that SQLite could read");
-        // SQLite would fold any log that it understands, even into such a file.
-        Path log = Path.of(machine.data().database() + "-wal");
-        ByteBuffer header = ByteBuffer.allocate(32);
-        header.putInt(0x377f0683).putInt(UNKNOWN_LOG_VERSION).putInt(4096);
-        int first = 0;
-        int second = 0;
-        for (int at = 0; at < 24; at += 8) {
-            first += header.getInt(at) + second;
-            second += header.getInt(at + 4) + first;
-        }
-        header.putInt(24, first).putInt(28, second);
-        Files.write(log, header.array(), StandardOpenOption.WRITE);
+        NodeSteps.makeLogUnknown(machine);
     }
 
     private Preserved requireKeptLog(CrashMachine machine) throws IOException {
