@@ -220,6 +220,13 @@ class SettingsCommandsTest {
     }
 
     @Test
+    void shouldEscapeControlCharactersInCsvButKeepLinesAndTabs() {
+        assertEquals(
+                "\"text\"\n\"a\\u202e\\x1b\n\tb\"\n",
+                run("query", "--csv", "SELECT char(97, 8238, 27, 10, 9, 98) AS text").out());
+    }
+
+    @Test
     void shouldKeepTextAsTextInASpreadsheet() {
         assertEquals(
                 "\"value\",\"n\",\"absent\"\n\"'=HYPERLINK(\"\"x\"\")\",-1,\n",

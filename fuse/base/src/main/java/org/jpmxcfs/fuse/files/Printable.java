@@ -4,9 +4,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Names;
 
-/** Text from elsewhere, without control characters that could change a terminal. */
+/** Text from elsewhere, without characters that could change how other text is shown. */
 public final class Printable {
-    private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f]");
+    /**
+     * The characters that control a terminal, end a line, or change the direction or the format of
+     * the text around them. Ordinary text needs other invisible characters, which are not among
+     * them: the joiners of Persian and of emoji, soft hyphens, and the spaces of zero width.
+     */
+    public static final Pattern CONTROL =
+            Pattern.compile(
+                    "[\\x00-\\x1f\\x7f-\\x9f\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u206f"
+                            + "\\ufeff\\ufff9-\\ufffb]");
 
     private Printable() {}
 
@@ -20,7 +28,7 @@ public final class Printable {
         return path.isEmpty() ? "/" : name(path);
     }
 
-    /** The same text with control characters as {@code \n}, {@code \t} or {@code \x1b}. */
+    /** The same text with control characters as escapes, such as {@code \n} or {@code \x1b}. */
     public static String line(String text) {
         return CONTROL.matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(escape(found.group().charAt(0))));
@@ -30,7 +38,7 @@ public final class Printable {
         return switch (control) {
             case '\n' -> "\\n";
             case '\t' -> "\\t";
-            default -> "\\x%02x".formatted((int) control);
+            default -> (control <= 0xff ? "\\x%02x" : "\\u%04x").formatted((int) control);
         };
     }
 }

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.Printable;
 
 /**
  * The output of a command, as lines that are safe for a terminal. They have names from files,
@@ -12,12 +13,10 @@ import java.util.stream.Stream;
  * a line or a value of a format. Only {@code print} leaves text as it is.
  */
 public final class LineWriter extends PrintWriter {
-    private static final Pattern CONTROL =
-            Pattern.compile(
-                    "[\\x00-\\x08\\x0a-\\x1f\\x7f-\\x9f"
-                            + "\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]");
+    private static final Pattern CONTROL_BUT_TABS =
+            Pattern.compile("(?!\t)" + Printable.CONTROL.pattern());
     private static final Pattern CONTROL_BUT_COLOURS =
-            Pattern.compile("(?!\033\\[(?:0|3[1236])m)" + CONTROL.pattern());
+            Pattern.compile("(?!\033\\[(?:0|3[1236])m)" + CONTROL_BUT_TABS.pattern());
 
     public LineWriter(Writer out) {
         super(out);
@@ -45,7 +44,7 @@ public final class LineWriter extends PrintWriter {
 
     /** Escapes colours, too. Text from a file needs this before the program colours it. */
     public static String escaped(String line) {
-        return escaped(line, CONTROL);
+        return escaped(line, CONTROL_BUT_TABS);
     }
 
     private static String safe(Object text) {

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
@@ -26,6 +27,10 @@ public final class QueryOutput implements GuardedQuery.Rows {
 
     /** A spreadsheet takes a text that begins like this for a formula, also in quotes. */
     private static final Pattern FORMULA = Pattern.compile("[\\t\\r]|\\s*[=+@-]");
+
+    /** A field of a CSV file can hold tabs and several lines. */
+    private static final Pattern CONTROL_BUT_LAYOUT =
+            Pattern.compile("(?![\\t\\n]|\\r\\n)" + Printable.CONTROL.pattern());
 
     private final PrintWriter out;
     private final Form form;
@@ -110,8 +115,12 @@ public final class QueryOutput implements GuardedQuery.Rows {
                 values.stream()
                         .map(value -> value.map(QueryOutput::csv).orElse(""))
                         .collect(Collectors.joining(","));
-        // Only a terminal needs to be protected from control characters.
-        out.print((isScreen ? Printable.line(line) : line) + "\n");
+        Pattern escaped = isScreen ? Printable.CONTROL : CONTROL_BUT_LAYOUT;
+        String safe =
+                escaped.matcher(line)
+                        .replaceAll(
+                                found -> Matcher.quoteReplacement(Printable.line(found.group())));
+        out.print(safe + "\n");
     }
 
     private static String csv(Object value) {

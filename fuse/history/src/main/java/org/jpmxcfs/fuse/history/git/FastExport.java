@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
@@ -329,6 +330,6 @@ public final class FastExport {
     }
 
     private static String text(String path) {
-        return Names.toText(path).replaceAll("\\p{Cntrl}", "?");
+        return Printable.CONTROL.matcher(Names.toText(path)).replaceAll("?");
     }
 }

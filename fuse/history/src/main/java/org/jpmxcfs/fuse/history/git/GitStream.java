@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.model.Names;
 
 /** Writes the format of git-fast-import(1): consecutive commits on a branch. */
@@ -96,7 +97,7 @@ public final class GitStream {
     }
 
     private static String plain(String name) {
-        return name.replaceAll("[<>\\p{Cntrl}]", "?");
+        return name.replaceAll("[<>]|" + Printable.CONTROL.pattern(), "?");
     }
 
     private void data(byte[] bytes) throws IOException {

@@ -113,13 +113,7 @@ final class Digest {
             lines.addAll(List.of("New findings of 'jpmxcfs check':", ""));
             newFaults.stream()
                     .limit(LINES_MAX)
-                    .forEach(
-                            fault ->
-                                    lines.add(
-                                            "  "
-                                                    + fault.finding()
-                                                            .line()
-                                                            .replaceAll("\\p{Cntrl}", "?")));
+                    .forEach(fault -> lines.add("  " + fault.finding().line()));
             addRest(lines, newFaults.size());
         }
         if (!gaps.isEmpty()) {

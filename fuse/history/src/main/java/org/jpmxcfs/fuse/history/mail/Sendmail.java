@@ -39,7 +39,7 @@ public record Sendmail(Path program) {
 
                         """
                                 .formatted(subject.replaceAll("[^ -~]", "?")));
-        lines.forEach(line -> mail.append(folded(line)).append('\n'));
+        lines.forEach(line -> mail.append(folded(Printable.line(line))).append('\n'));
         List<String> command = List.of(program.toString(), "-i", "-F", "jpmxcfs", "root");
         ProgramRun run = ProgramRun.withInput(command, mail.toString(), SECONDS_MAX);
         if (run.status() != 0) {
