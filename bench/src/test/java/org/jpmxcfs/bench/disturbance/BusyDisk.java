@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jpmxcfs.bench.disturbance.DisturbedCluster.Engine;
-import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.util.ShellWord;
 
 /** The disk of one node's data directory, which a load can saturate or throttle. */
 final class BusyDisk {

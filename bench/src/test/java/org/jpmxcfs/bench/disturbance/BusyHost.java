@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.util.ShellWord;
 
 /**
  * The host of one node, on which guests can run. The node has its own copies of its program and

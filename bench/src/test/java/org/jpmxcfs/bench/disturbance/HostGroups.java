@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jpmxcfs.fuse.machine.ShellWord;
+import org.jpmxcfs.log.util.ShellWord;
 
 /**
  * The control groups of one host, with cgroup v1 or v2. Its daemons and guests share one memory

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.sqlite.ExternalWriteDetector.Touch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,7 +109,8 @@ public final class DatabaseRepair {
                                 kept.map(
                                                 file ->
                                                         ". The modified file is backed up as %s; to import it on a standalone node, stop the daemon and run 'jpmxcfs db import --accept-edits %s'"
-                                                                .formatted(file, file))
+                                                                .formatted(
+                                                                        file, ShellWord.of(file)))
                                         .orElse("")));
     }
 

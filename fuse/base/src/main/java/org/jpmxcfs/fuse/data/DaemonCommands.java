@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.DemoDirectory;
-import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
+import org.jpmxcfs.log.util.ShellWord;
 
 /** The commands that start and stop a daemon, as this machine runs it. Remedies quote them. */
 public final class DaemonCommands {
@@ -191,7 +191,7 @@ public final class DaemonCommands {
             case MOUNT_BY_HAND -> "jpmxcfs umount " + ShellWord.of(mountPoint);
             case OBSERVER -> "systemctl stop jpmxcfs-observe";
             case OBSERVER_NOT_INSTALLED, OBSERVER_BY_HAND ->
-                    "kill $(head -n 1 %s)".formatted(data.holder());
+                    "kill $(head -n 1 %s)".formatted(ShellWord.of(data.holder()));
         };
     }
 

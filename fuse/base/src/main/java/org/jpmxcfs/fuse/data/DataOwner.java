@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.machine.DaemonUser;
-import org.jpmxcfs.fuse.machine.ShellWord;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 
 /** Keeps a user's data directory usable for that user, who cannot open what root creates there. */

@@ -12,6 +12,7 @@ import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.chronicle.JournalInventory;
 import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.sqlite.Backups;
 
 /**
@@ -302,6 +303,6 @@ public final class DataReport {
     }
 
     public String repairCommand() {
-        return "'jpmxcfs journal repair --data-dir " + data + "'";
+        return "'jpmxcfs journal repair --data-dir " + ShellWord.of(data.path()) + "'";
     }
 }

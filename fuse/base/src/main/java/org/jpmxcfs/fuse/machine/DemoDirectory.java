@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.machine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.log.util.ShellWord;
 
 /** The directory of {@code cluster demo}, which holds all files of its three nodes. */
 public record DemoDirectory(Path path) {

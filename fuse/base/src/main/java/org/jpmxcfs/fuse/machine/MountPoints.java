@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,8 +79,8 @@ public final class MountPoints {
                 && (Files.exists(mountPoint, LinkOption.NOFOLLOW_LINKS)
                         || !Files.isDirectory(mountPoint.toAbsolutePath().getParent()))) {
             throw new UserException(
-                    "%s: mount point is not a directory; create it with 'mkdir -p %1$s'"
-                            .formatted(mountPoint));
+                    "%s: mount point is not a directory; create it with 'mkdir -p %s'"
+                            .formatted(mountPoint, ShellWord.of(mountPoint)));
         }
     }
 
@@ -285,8 +286,8 @@ public final class MountPoints {
             throw new UserException(mountPoint + ": the existing mount " + slow.getMessage(), slow);
         } catch (InterruptedIOException noAnswer) {
             throw new UserException(
-                    "%s: the existing mount does not answer; stop its daemon, then unmount it with 'jpmxcfs umount --lazy %1$s'"
-                            .formatted(mountPoint),
+                    "%s: the existing mount does not answer; stop its daemon, then unmount it with 'jpmxcfs umount --lazy %s'"
+                            .formatted(mountPoint, ShellWord.of(mountPoint)),
                     noAnswer);
         } catch (IOException refused) {
             return !isDisconnection(refused);

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.tree.Content;
 
@@ -46,12 +47,16 @@ public final class StorageMounts {
                 String name = Names.toText(storage.id());
                 // The command mounts what is missing.
                 mounts.add(
-                        new ExpectedMount(directory, directory, "pvesm status --storage " + name));
+                        new ExpectedMount(
+                                directory,
+                                directory,
+                                "pvesm status --storage " + ShellWord.of(name)));
                 continue;
             }
             Optional<Path> point = mountPoint(storage, directory);
             if (point.isPresent()) {
-                String command = "systemctl start " + point.get(); // it finds the unit by the path
+                // systemd finds the unit by the path.
+                String command = "systemctl start " + ShellWord.of(point.get());
                 mounts.add(new ExpectedMount(directory, point.get(), command));
                 mounts.add(new ExpectedMount(point.get(), point.get(), command));
             }

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.proxmox.RunningGuests;
 import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /** Collects what the verdict on a node rests on: its status, its files and its machine. */
@@ -83,8 +84,8 @@ public final class HealthCheck {
             for (String node : CorosyncConf.separatedNodesIn(conf)) {
                 report.add(
                         cluster.isCorosync() ? Level.WARNING : Level.OK,
-                        "corosync.conf still lists the separated node %s: run 'jpmxcfs node remove %1$s'"
-                                .formatted(Printable.line(node)));
+                        "corosync.conf still lists the separated node %s: run 'jpmxcfs node remove %s'"
+                                .formatted(Printable.line(node), ShellWord.of(node)));
             }
         } catch (IOException unreadable) {
             // This user may not read the tree.

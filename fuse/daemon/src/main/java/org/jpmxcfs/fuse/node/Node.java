@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.slf4j.Logger;
@@ -96,10 +97,12 @@ public final class Node extends NodePart implements Mounted {
                     .ifPresent(
                             former ->
                                     note(
-                                            "all guests belong to node %s, but this node is %s; if this host was renamed, run 'jpmxcfs node rename %1$s %2$s'"
+                                            "all guests belong to node %s, but this node is %s; if this host was renamed, run 'jpmxcfs node rename %s %s'"
                                                     .formatted(
                                                             Names.toText(former),
-                                                            config.nodeName())));
+                                                            config.nodeName(),
+                                                            ShellWord.ofTree(former),
+                                                            ShellWord.of(config.nodeName()))));
         }
         storage.prepareUpkeep(engine, this::evicted);
         engine.begin();

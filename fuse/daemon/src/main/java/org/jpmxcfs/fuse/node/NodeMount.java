@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.mount.kernel.KernelMount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.mount.kernel.MissedChanges;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.TreeListeners;
 import org.slf4j.Logger;
@@ -78,7 +79,7 @@ final class NodeMount implements AutoCloseable {
                         () ->
                                 new UserException(
                                         "group %s: there is no such group; create it with 'groupadd --system %s', or name another with --group"
-                                                .formatted(group, group)));
+                                                .formatted(group, ShellWord.of(group))));
     }
 
     /** Whether it has mounted, so that clients may have written. */

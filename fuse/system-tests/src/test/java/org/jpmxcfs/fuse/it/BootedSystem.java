@@ -15,12 +15,12 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Lan;
-import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.Checkout;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.Prerequisites;
+import org.jpmxcfs.log.util.ShellWord;
 
 /**
  * A Debian 12 of its own that systemd has booted: a root made by debootstrap once and kept outside

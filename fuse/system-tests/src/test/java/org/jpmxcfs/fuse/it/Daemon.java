@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
-import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -26,6 +25,7 @@ import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 
 /**
  * A node of its own: the program as it is installed, a mount point and a data directory. Closing it

@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.ipc.RunningProcess;
 import picocli.CommandLine.Command;
@@ -159,8 +160,8 @@ public final class UmountCommand extends PrintingCommand {
                             path
                                     + ": only root and the user who mounted it may unmount it; run it as root";
                     case EBUSY ->
-                            "%s is in use: leave it with 'cd /', end the programs that 'fuser -vm %1$s' shows, or unmount with --lazy"
-                                    .formatted(path);
+                            "%s is in use: leave it with 'cd /', end the programs that 'fuser -vm %s' shows, or unmount with --lazy"
+                                    .formatted(path, ShellWord.of(path));
                     default -> path + ": " + trouble.description();
                 });
     }

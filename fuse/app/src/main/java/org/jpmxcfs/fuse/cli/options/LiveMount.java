@@ -29,7 +29,6 @@ import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.DaemonWait;
 import org.jpmxcfs.fuse.machine.DemoDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
-import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
@@ -39,6 +38,7 @@ import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 
 /** A mount on this machine, or the place of a daemon without one, and the status of its daemon. */

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jpmxcfs.fuse.machine.logging.JournalStream;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.ShellWord;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -61,7 +62,7 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
             return line + " (did you mean 'log --follow' or 'journal tail'?)";
         }
         if (name.equals("jpmxcfs mount") && !unmatched.isUnknownOption()) {
-            return line + " (did you mean '--data-dir=" + word + "'?)";
+            return line + " (did you mean '--data-dir=" + ShellWord.of(word) + "'?)";
         }
         List<String> nested = nestedCommands(trouble.getCommandLine(), word);
         List<String> alike = nested.isEmpty() ? closest(word, unmatched.getSuggestions()) : nested;

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
@@ -52,8 +53,8 @@ public record NodeRemoval(
         }
         if (isNamed && !isMember) {
             throw new UserException(
-                    "%s has no files in this tree: to take it out of the cluster, run 'jpmxcfs cluster remove %1$s'"
-                            .formatted(node));
+                    "%s has no files in this tree: to take it out of the cluster, run 'jpmxcfs cluster remove %s'"
+                            .formatted(node, ShellWord.of(node)));
         }
         for (OrderStatus.Member other : order.members()) {
             if (other.isLinked() && other.name().equals(node)) {
@@ -66,8 +67,12 @@ public record NodeRemoval(
                     && isMember
                     && other.id() == Integer.toUnsignedLong(configured.get().id())) {
                 throw new UserException(
-                        "%s is online as %s: run 'jpmxcfs node rename %2$s %1$s' there, or switch it off permanently"
-                                .formatted(node, other.name()));
+                        "%s is online as %s: run 'jpmxcfs node rename %s %s' there, or switch it off permanently"
+                                .formatted(
+                                        node,
+                                        other.name(),
+                                        ShellWord.of(other.name()),
+                                        ShellWord.of(node)));
             }
         }
         List<GuestPath> guests = GuestIds.on(Names.ofText(node), tree);
@@ -84,7 +89,8 @@ public record NodeRemoval(
             obstacles.addQuorumDevice();
             if (!fault.isEmpty()) {
                 obstacles.add(
-                        "%s: run 'pvecm delnode %s', and then this again".formatted(fault, node));
+                        "%s: run 'pvecm delnode %s', and then this again"
+                                .formatted(fault, ShellWord.of(node)));
             }
         }
         return new NodeRemoval(node, tree, isMember, guests, lines, obstacles.list());

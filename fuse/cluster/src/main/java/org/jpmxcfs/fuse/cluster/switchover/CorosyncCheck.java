@@ -8,8 +8,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.cpg.Corosync;
 import org.jpmxcfs.transport.corosync.cpg.CorosyncCallException;
@@ -71,7 +71,7 @@ final class CorosyncCheck {
         // All members are present, so Corosync expects the votes of nodes that have left.
         String removals =
                 conf.separatedNodes().stream()
-                        .map(node -> "'jpmxcfs node remove %s', ".formatted(Printable.line(node)))
+                        .map(node -> "'jpmxcfs node remove %s', ".formatted(ShellWord.of(node)))
                         .collect(Collectors.joining());
         return removals.isEmpty()
                 ? "Corosync on this node has no quorum: run 'corosync-cfgtool -R', or 'systemctl restart corosync' on all nodes if that does not help"

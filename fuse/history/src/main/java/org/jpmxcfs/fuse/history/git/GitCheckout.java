@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.git.AppliedCommit.Blob;
 import org.jpmxcfs.fuse.history.git.CommitGraph.Commit;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -80,7 +81,8 @@ public final class GitCheckout {
         }
         Git git = new Git(directory);
         List<AppliedCommit> applies = AppliedCommit.allIn(tree);
-        String doubt = "git cannot read it, see 'git -C %s status'".formatted(directory);
+        String doubt =
+                "git cannot read it, see 'git -C %s status'".formatted(ShellWord.of(directory));
         if (isReadable(git)) {
             requireMerged(git);
             Optional<String> head = git.commit("HEAD");

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -112,7 +113,7 @@ final class ClusterCheck {
                         FindingCode.NODE_NOT_MEMBER,
                         Printable.path(GuestPath.NODES + node),
                         "is no member of the cluster; if it is gone permanently, run 'jpmxcfs node remove %s'"
-                                .formatted(Printable.name(node)),
+                                .formatted(ShellWord.ofTree(node)),
                         ConfigFiles.node(node));
             }
         }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.cluster.Lan;
-import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.util.ShellWord;
 
 /**
  * One Corosync, on a host of the test's network. Its sockets are in the host's network and are seen

@@ -10,10 +10,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import org.jpmxcfs.fuse.it.Daemon;
-import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.Prerequisites;
+import org.jpmxcfs.log.util.ShellWord;
 
 /**
  * Fresh machines on one network, each a root shell in namespaces of its own. A machine starts with

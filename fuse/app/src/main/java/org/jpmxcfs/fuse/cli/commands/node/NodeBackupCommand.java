@@ -34,7 +34,7 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
-import org.jpmxcfs.fuse.machine.ShellWord;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.pki.Pem;
 import org.jpmxcfs.transport.pki.PkiException;

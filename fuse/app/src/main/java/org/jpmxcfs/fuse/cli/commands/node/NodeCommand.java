@@ -39,6 +39,7 @@ import org.jpmxcfs.fuse.machine.KeptFiles;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Cluster;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -191,8 +192,8 @@ public final class NodeCommand extends CommandGroup {
             err().println("start it with " + DaemonCommands.of(data).start());
         }
         options.say(
-                "%s is a node of its own now; if other nodes are left, run 'jpmxcfs node remove %1$s' on one of them, or 'pvecm delnode %1$s' if it runs pmxcfs"
-                        .formatted(plan.node()));
+                "%s is a node of its own now; if other nodes are left, run 'jpmxcfs node remove %s' on one of them, or 'pvecm delnode %2$s' if it runs pmxcfs"
+                        .formatted(plan.node(), ShellWord.of(plan.node())));
     }
 
     private static NodeSeparation.Plan plan(NodeSeparation separation, LiveMount mount)
@@ -255,9 +256,12 @@ public final class NodeCommand extends CommandGroup {
             mount.memberRemoval().requireCommit(node);
         }
         options.say(
-                "%s is removed; copies of its files are in %s, and 'jpmxcfs restore nodes/%1$s --at=%d' brings them back"
+                "%s is removed; copies of its files are in %s, and 'jpmxcfs restore nodes/%s --at=%d' brings them back"
                         .formatted(
-                                node, replaced.directory(), mount.status().tree().appliedIndex()));
+                                node,
+                                replaced.directory(),
+                                ShellWord.of(node),
+                                mount.status().tree().appliedIndex()));
     }
 
     private static NodeRemoval removal(String node, LiveMount mount) throws IOException {

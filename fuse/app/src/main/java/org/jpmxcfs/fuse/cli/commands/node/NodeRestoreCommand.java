@@ -36,6 +36,7 @@ import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import picocli.CommandLine.Command;
@@ -153,7 +154,9 @@ final class NodeRestoreCommand extends PrintingCommand {
         }
         options.messages()
                 .printf("%s: unpacked; to look into the tree:%n", target)
-                .printf("  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%s%n", target)
+                .printf(
+                        "  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%s%n",
+                        ShellWord.of(target))
                 .flush();
     }
 

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.membership.MemberLimit;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.conf.CorosyncException;
@@ -99,8 +100,13 @@ final class MemberConfig extends ConfigFollower {
         for (Member member : present) {
             String next = current.member(member.id()).map(Member::name).orElse(member.name());
             if (!next.equals(member.name())) {
-                return "corosync.conf gives node %d the name %s, and it still runs as %s: run 'jpmxcfs node rename %3$s %2$s' on it, or correct the file"
-                        .formatted(Integer.toUnsignedLong(member.id()), next, member.name());
+                return "corosync.conf gives node %d the name %s, and it still runs as %s: run 'jpmxcfs node rename %s %s' on it, or correct the file"
+                        .formatted(
+                                Integer.toUnsignedLong(member.id()),
+                                next,
+                                member.name(),
+                                ShellWord.of(member.name()),
+                                ShellWord.of(next));
             }
         }
         return "";

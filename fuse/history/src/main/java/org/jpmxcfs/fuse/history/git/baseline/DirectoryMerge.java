@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.history.git.MaskedSecrets;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
@@ -207,7 +208,7 @@ public final class DirectoryMerge {
         if (!both.isEmpty()) {
             throw new UserException(
                     "nothing was written, as both the tree and the directory have changed %s: merge them with 'jpmxcfs pull %s', or write the directory's with --overwrite"
-                            .formatted(listed(both), root));
+                            .formatted(listed(both), ShellWord.of(root)));
         }
         requireRightMerges();
         for (FileDifference file : wanted) {
@@ -227,7 +228,7 @@ public final class DirectoryMerge {
         if (!wrong.isEmpty()) {
             throw new UserException(
                     "nothing was written, as a merge by git has revived a change of %s that was taken back: 'jpmxcfs pull %s' corrects that"
-                            .formatted(listed(wrong), root));
+                            .formatted(listed(wrong), ShellWord.of(root)));
         }
     }
 
