@@ -10,15 +10,16 @@ import com.github.difflib.patch.Patch;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
-import org.jpmxcfs.log.model.TreePaths;
 
 /**
  * A file that differs between two moments.
@@ -31,10 +32,11 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
     private static final int EDITS_MAX = 5_000;
     private static final int COMPARISONS_MAX = 250_000_000;
     private static final String NOTHING = "/dev/null";
+    private static final String CHANGED = " (changed)";
 
-    /** Whether the file is a secret as a whole, under one of its names. */
+    /** Whether the file is a secret as a whole, in one of its versions. */
     public boolean isSecret() {
-        return TreePaths.isSecret(pathBefore) || TreePaths.isSecret(pathAfter);
+        return Secrets.isSecretFile(pathBefore, before) || Secrets.isSecretFile(pathAfter, after);
     }
 
     /** Whether one of the contents is not valid UTF-8 text, or was removed from the history. */
@@ -50,27 +52,38 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
         return content != null && RemovedContent.isIn(content);
     }
 
-    /**
-     * The same difference without the values of {@link SecretSettings secret settings}. The line of
-     * a secret that has changed says so.
-     */
+    /** The same difference without its {@link Secrets}. A secret that has changed says so. */
     public FileDifference masked() {
-        byte[] maskedBefore = before == null ? null : SecretSettings.masked(before);
-        if (before == null || after == null) {
-            byte[] maskedAfter = after == null ? null : SecretSettings.masked(after);
-            return new FileDifference(pathBefore, maskedBefore, pathAfter, maskedAfter);
+        if (isSecret()) {
+            String mask = SecretSettings.MASK;
+            boolean isChanged = before != null && !Arrays.equals(before, after);
+            return new FileDifference(
+                    pathBefore,
+                    before == null ? null : Names.toBytes(mask + '\n'),
+                    pathAfter,
+                    after == null ? null : Names.toBytes(mask + (isChanged ? CHANGED : "") + '\n'));
         }
-        Set<String> old = Set.copyOf(List.of(Names.ofBytes(before).split("\n", -1)));
+        Set<String> old = new HashSet<>();
+        linesOf(before).forEach(line -> old.add(SecretSettings.withoutEnd(line)));
         Set<String> oldMasked =
                 old.stream().map(SecretSettings::masked).collect(Collectors.toSet());
-        List<String> lines = new ArrayList<>();
-        for (String line : Names.ofBytes(after).split("\n", -1)) {
+        StringBuilder text = new StringBuilder();
+        for (String ended : linesOf(after)) {
+            String line = SecretSettings.withoutEnd(ended);
             String masked = SecretSettings.masked(line);
-            boolean isChanged = !old.contains(line) && oldMasked.contains(masked);
-            lines.add(isChanged ? masked + " (changed)" : masked);
+            text.append(masked)
+                    .append(!old.contains(line) && oldMasked.contains(masked) ? CHANGED : "")
+                    .append(ended, line.length(), ended.length());
         }
         return new FileDifference(
-                pathBefore, maskedBefore, pathAfter, Names.toBytes(String.join("\n", lines)));
+                pathBefore,
+                before == null ? null : SecretSettings.masked(before),
+                pathAfter,
+                after == null ? null : Names.toBytes(text.toString()));
+    }
+
+    private static List<String> linesOf(byte[] content) {
+        return content == null ? List.of() : SecretSettings.lines(Names.ofBytes(content));
     }
 
     /** The lines in the format of {@code diff -u}; empty if there is no difference. */

@@ -19,7 +19,8 @@ import org.jpmxcfs.log.model.Names;
  *
  * <p>The row of a setting in {@link KnownSettings} decides. Plugins and scripts choose their own
  * names, so any other setting, and an option inside a value, is secret if its name contains a word
- * such as "pass" or "key". The password in a URL is secret, too.
+ * such as "pass" or "key". The password in a URL and a private key are secret, too. All lines of a
+ * private key count as one {@link #lines line}.
  *
  * <p>Lines are recognized by their form and not by the path of their file, because temporary files
  * and an administrator's copies hold the same secrets. The text of a file has one character for
@@ -67,7 +68,12 @@ public final class SecretSettings {
                     Pattern.compile("[#;\\s]*+(?<name>[\\w .-]++)(?<= )=\\s*+"),
                     // A property in a section.
                     Pattern.compile(
-                            "(?:\\s++#?|#\\s++#?(?=[a-z]))(?<name>\\w[\\w.-]*+)\\s++(?!=\\s)"));
+                            "(?:\\s++#?|#\\s++#?(?=[a-z]))(?<name>\\w[\\w.-]*+)\\s++(?!=\\s)"),
+                    // A setting without its colon or its indentation. Sentences look similar.
+                    Pattern.compile("(?<name>[\\w.-]++)(?<=password)\\s++(?![:=]\\s)"),
+                    Pattern.compile(
+                            "(?i)(?<name>[\\w.-]++)(?<=password|passwd|secret|token|\\bkey|_key|apikey)"
+                                    + "\\s++(?=[^\\s:=]\\S*+\\s*+$)"));
 
     /** What names a line that is no setting, such as a device in {@code ha/fence.cfg}. */
     private static final Pattern FIRST_WORDS = Pattern.compile("\\w++ ++[\\w.-]++(?= )");
@@ -95,6 +101,20 @@ public final class SecretSettings {
     /** libiscsi separates the password by a percent sign. */
     private static final Pattern URL_PASSWORD =
             Pattern.compile("//[^:%/@\\s]*+(?::|%3A|%)(?<secret>[^/\\s]+)@");
+
+    private static final String KEY_START = "-----BEGIN";
+
+    /**
+     * A private key in PEM, also in a note or a JSON string. The secret is its mask, or ends with
+     * the closing line, or is what remains of a key that was cut off.
+     */
+    private static final Pattern PRIVATE_KEY =
+            Pattern.compile(
+                    KEY_START
+                            + "[\\w ]{1,30}PRIVATE KEY(?: BLOCK)?-----(?<secret>"
+                            + Pattern.quote(MASK)
+                            + "|(?s:(?!-----BEGIN).)*?-----END[\\w ]*+-----"
+                            + "|(?:[#\\s]*+[\\w+/=%\\\\]{20,}+)++)");
 
     /**
      * The place of a secret in a line.
@@ -128,6 +148,42 @@ public final class SecretSettings {
     /** The content of a file, with {@link #MASK} in the place of each secret. */
     public static byte[] masked(byte[] content) {
         return Names.toBytes(masked(Names.ofBytes(content)));
+    }
+
+    /** Whether a text holds a private key. A certificate and a public key are no secrets. */
+    public static boolean hasPrivateKey(String text) {
+        return text.contains(KEY_START) && PRIVATE_KEY.matcher(text).find();
+    }
+
+    /** Whether a line of a file has a secret. */
+    public static boolean hasSecret(String line) {
+        return !placesIn(line).isEmpty();
+    }
+
+    /**
+     * The lines of a text, each with its end. The swap file of an editor ends lines with zeros. A
+     * line goes on to the end of a private key that begins in it.
+     */
+    public static List<String> lines(String text) {
+        List<String> lines = new ArrayList<>();
+        Matcher key = PRIVATE_KEY.matcher(text);
+        boolean hasKey = text.contains(KEY_START) && key.find();
+        for (int start = 0, end; start < text.length(); start = end) {
+            end = endOfLine(text, start);
+            for (; hasKey && key.start() < end; hasKey = key.find()) {
+                end = endOfLine(text, key.end());
+            }
+            end = Math.min(end + 1, text.length());
+            lines.add(text.substring(start, end));
+        }
+        return lines;
+    }
+
+    /** One of {@link #lines} without its end. */
+    public static String withoutEnd(String line) {
+        return line.endsWith("\n") || line.endsWith("\0")
+                ? line.substring(0, line.length() - 1)
+                : line;
     }
 
     /** The secrets in one line of a file, from left to right. A mask counts as a secret. */
@@ -202,6 +258,10 @@ public final class SecretSettings {
                 }
             }
         }
+        Matcher key = PRIVATE_KEY.matcher(line);
+        for (boolean mayHaveKey = line.contains(KEY_START); mayHaveKey && key.find(); ) {
+            places.add(new Place("private key", key.start("secret"), key.end("secret")));
+        }
         Matcher url = URL_PASSWORD.matcher(line);
         int slashes = line.indexOf("//");
         for (boolean isFound = slashes >= 0 && url.find(slashes); isFound; isFound = url.find()) {
@@ -246,6 +306,7 @@ public final class SecretSettings {
     /** Whether a value is no secret although its name suggests one. */
     private static boolean isPlain(String name, String value) {
         return value.isEmpty()
+                || value.equals("=") // the padding of Base64, as at the end of a certificate
                 || FLAG.matcher(value).matches()
                 || (name.startsWith("token") && MILLIS.matcher(value).matches());
     }
@@ -277,18 +338,17 @@ public final class SecretSettings {
 
     private static String withMasks(String text, Function<String, List<Place>> secretsOfLine) {
         StringBuilder masked = new StringBuilder();
-        int copied = 0;
-        for (int start = 0, end; start < text.length(); start = end + 1) {
-            end = endOfLine(text, start);
-            for (Place place : secretsOfLine.apply(text.substring(start, end))) {
-                masked.append(text, copied, start + place.start).append(MASK);
-                copied = start + place.end;
+        for (String line : lines(text)) {
+            int copied = 0;
+            for (Place place : secretsOfLine.apply(withoutEnd(line))) {
+                masked.append(line, copied, place.start).append(MASK);
+                copied = place.end;
             }
+            masked.append(line, copied, line.length());
         }
-        return masked.append(text, copied, text.length()).toString();
+        return masked.toString();
     }
 
-    /** The swap file of an editor separates lines by zeros. */
     private static int endOfLine(String text, int start) {
         int end = start;
         while (end < text.length() && text.charAt(end) != '\n' && text.charAt(end) != 0) {

@@ -191,22 +191,34 @@ public final class SectionFile {
         return !path.startsWith("mapping/");
     }
 
-    /** The type, in lower case, and the id of the section that a line begins. */
+    /**
+     * The type, in lower case, and the id of the section that a line begins. Ids are shown, so none
+     * is secret.
+     */
     public static Optional<Field> headerIn(String path, String line) {
         Matcher header = HEADER.matcher(line);
-        if (!header.matches() || (header.group(1) == null) == hasTypes(path)) {
+        if (!header.matches()
+                || (header.group(1) == null) == hasTypes(path)
+                || SecretSettings.hasSecret(line)) {
             return Optional.empty();
         }
         String type = header.group(1) == null ? "" : header.group(1).toLowerCase(Locale.ROOT);
         return Optional.of(new Field(type, header.group(2), header.start(2)));
     }
 
-    /** The name and the value in a line, if it is a property. */
+    /**
+     * The name and the value in a line, if it is a property. Names are shown, so none is secret.
+     */
     public static Optional<Field> propertyIn(String line) {
         Matcher name = PROPERTY.matcher(line);
-        return name.lookingAt()
+        return name.lookingAt() && !hasSecretIn(name.group(1))
                 ? Optional.of(Field.stripped(name.group(1), line, name.end(), line.length()))
                 : Optional.empty();
+    }
+
+    /** Whether the first word of a line is a mistyped setting such as {@code password=SECRET}. */
+    private static boolean hasSecretIn(String word) {
+        return (word.contains("=") || word.contains(":")) && SecretSettings.hasSecret(word);
     }
 
     /** The items of a list in a property. Proxmox accepts several separators. */

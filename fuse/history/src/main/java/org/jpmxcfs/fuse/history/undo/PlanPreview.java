@@ -17,7 +17,6 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.log.model.Names;
-import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /** Says what a plan would do, in the words of the history. It shows no secret. */
@@ -148,7 +147,7 @@ public final class PlanPreview {
                     case REPLACE, EXCHANGE -> "changes";
                     case MOVE -> "moves back from " + Printable.path(action.presentPath());
                 };
-        boolean isShown = action.kind() == Kind.REPLACE && !TreePaths.isSecret(action.path());
+        boolean isShown = action.kind() == Kind.REPLACE && !action.difference().isSecret();
         items.add(
                 new Item(
                         (isDirectory ? "directory " : "file ") + Printable.path(action.path()),

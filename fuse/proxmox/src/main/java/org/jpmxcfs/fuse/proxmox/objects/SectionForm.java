@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
@@ -22,11 +23,15 @@ final class SectionForm extends BlockForm {
         this.prefix = kind == ObjectKind.SECTION ? Names.toText(path) + " " : "";
     }
 
-    /** An unknown file has objects only if it plainly consists of sections with properties. */
+    /**
+     * An unknown file has objects only if it plainly consists of sections with properties. No file
+     * with a private key has any, because the lines of the key would become names of properties.
+     */
     @Override
     public ParsedLines read(List<String> lines) {
         ParsedLines parsed = super.read(lines);
         parsed.isOnlyLines |= kind == ObjectKind.SECTION && !isPlain(parsed);
+        parsed.isOnlyLines |= SecretSettings.hasPrivateKey(String.join("\n", lines));
         return parsed;
     }
 

@@ -13,9 +13,9 @@ import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.log.model.Names;
-import org.jpmxcfs.log.model.TreePaths;
 
 /**
  * Takes a change back in a file that is no guest's configuration. What is as before the change
@@ -173,7 +173,10 @@ public final class FileReversal {
         LineMerge merge =
                 LineMerge.of(lines(file.after()), lines(file.present()), lines(file.before()));
         if (!merge.conflicts().isEmpty()) {
-            String named = TreePaths.isSecret(file.path()) ? "" : " (" + shown(merge) + ")";
+            boolean isSecret =
+                    Stream.of(file.before(), file.after(), file.present())
+                            .anyMatch(it -> Secrets.isSecretFile(file.path(), it.orElseThrow()));
+            String named = isSecret ? "" : " (" + shown(merge) + ")";
             throw new ConflictException(path + " was changed again in the same lines" + named);
         }
         return Reversal.of(Optional.of(Names.toBytes(String.join("", merge.lines()))));
