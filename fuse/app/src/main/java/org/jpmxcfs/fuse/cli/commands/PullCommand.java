@@ -76,7 +76,9 @@ public final class PullCommand extends PrintingCommand {
         List<String> patterns = patterns(excluded);
         GitPull pull =
                 GitPull.into(
-                        OutputFile.ofDirectory(directory), (json.isWanted() ? err : out)::println);
+                        OutputFile.ofDirectory(directory),
+                        (json.isWanted() ? err : out)::println,
+                        this::note);
         GitFetch fetch = pull.fetch(patterns, patterns(included));
         try (OpenPast past = OpenPast.of(data)) {
             long index = fetch(fetch, past);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.history.PathGlob;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
@@ -33,6 +34,11 @@ public record ExportScope(
                 || AtomicWrites.isTemporary(path)
                 || (!withSecrets && TreePaths.isSecret(path))
                 || isLeftOut.test(path);
+    }
+
+    /** Whether a file is left out for its content. */
+    boolean withholds(String path, byte[] content) {
+        return !withSecrets && Secrets.isSecretFile(path, content);
     }
 
     byte[] exported(byte[] content) {

@@ -21,12 +21,12 @@ import org.jpmxcfs.fuse.history.legacy.RecentSaves;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
-import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
@@ -128,18 +128,22 @@ public final class FastExport {
             findFiles(replayer.tree());
             if (since.isEmpty()) {
                 out.begin();
-                if (files.stream().anyMatch(path -> !isExcluded(path))) {
+                if (files.stream().anyMatch(path -> isExported(replayer.tree(), path))) {
                     commitState(replayer.tree());
                 }
             } else {
                 out.continueBranch();
                 // Earlier versions exported private keys, and what services write.
                 files.stream()
-                        .filter(path -> BackgroundPaths.isAny(path) || TreePaths.isSecret(path))
-                        .filter(this::isExcluded)
+                        .filter(path -> !isExported(replayer.tree(), path))
+                        .filter(
+                                path ->
+                                        BackgroundPaths.isAny(path)
+                                                || Secrets.isSecretFile(
+                                                        path, content(replayer.tree(), path)))
                         .forEach(outdated::add);
             }
-            files.removeIf(this::isExcluded);
+            files.removeIf(path -> !isExported(replayer.tree(), path));
             long first = exportedIndex;
             EditGrouping changes =
                     new EditGrouping(change -> add(change, replayer, saves, nowMillis));
@@ -199,7 +203,7 @@ public final class FastExport {
     private void commitState(Tree tree) throws IOException {
         TreeMap<String, byte[]> contents = new TreeMap<>();
         files.stream()
-                .filter(path -> !isExcluded(path))
+                .filter(path -> isExported(tree, path))
                 .forEach(path -> putContent(tree, path, contents));
         Attributes root = tree.find("");
         String node = NodeNames.of(tree).of(root.writer());
@@ -224,7 +228,7 @@ public final class FastExport {
             if (isExcluded(path)) {
                 continue;
             }
-            if (now != null && !now.isDirectory()) {
+            if (now != null && !now.isDirectory() && isExported(tree, path)) {
                 putContent(tree, path, changed);
                 files.add(path);
             } else if (files.remove(path)) {
@@ -276,6 +280,15 @@ public final class FastExport {
         return scope.excludes(path);
     }
 
+    /** Whether a file that exists in a tree goes into git. */
+    private boolean isExported(Tree tree, String path) {
+        return !isExcluded(path) && !scope.withholds(path, content(tree, path));
+    }
+
+    private static byte[] content(Tree tree, String path) {
+        return tree.content(tree.find(path).inode()).toBytes();
+    }
+
     /** Whether the words of a change could name a file that is not exported. */
     private boolean isWithheld(String path) {
         return isExcluded(path) && ChangeFilter.isInView(path);
@@ -287,7 +300,7 @@ public final class FastExport {
 
     /** Adds the content of a file, unless it was removed from the history. */
     private void putContent(Tree tree, String path, Map<String, byte[]> contents) {
-        byte[] content = tree.content(tree.find(path).inode()).toBytes();
+        byte[] content = content(tree, path);
         if (!RemovedContent.isIn(content)) {
             contents.put(path, scope.exported(content));
         }

@@ -50,8 +50,10 @@ public final class GitPull {
      * Opens the repository in a directory, which is made if it is missing or empty.
      *
      * @param output receives what git says about the merge
+     * @param notes receives a line for each directory that is closed to other users
      */
-    public static GitPull into(Path directory, Consumer<String> output) throws IOException {
+    public static GitPull into(Path directory, Consumer<String> output, Consumer<String> notes)
+            throws IOException {
         Git git = new Git(directory);
         if (Files.notExists(directory.resolve(".git"))) {
             create(git);
@@ -65,6 +67,12 @@ public final class GitPull {
         if (git.commit("MERGE_HEAD").isPresent()) {
             throw new UserException(
                     directory + " is in the middle of a merge: run 'git commit' there first");
+        }
+        RepositoryAccess.closeToOthers(directory, notes);
+        // A linked working tree has its objects elsewhere.
+        Path objects = directory.resolve(git.require("rev-parse", "--git-common-dir").text());
+        if (!objects.toRealPath().startsWith(directory.toRealPath())) {
+            RepositoryAccess.closeToOthers(objects, notes);
         }
         if (git.text("config", "user.email").isEmpty()) {
             for (String role : List.of("GIT_AUTHOR", "GIT_COMMITTER")) {

@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.past.OpenPast;
-import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.log.util.Polling;
 
 /**
@@ -98,8 +99,21 @@ public final class ImportingRepository {
 
     /** The secret files in its newest commit. */
     public List<String> secrets() throws IOException {
-        return Git.pathsIn(git.ask("ls-tree", "-r", "-z", "--name-only", GitStream.MAIN)).stream()
-                .filter(TreePaths::isSecret)
-                .toList();
+        List<String> withKeys =
+                Git.pathsIn(git.ask("grep", "-z", "-l", "PRIVATE KEY", GitStream.MAIN));
+        List<String> secrets = new ArrayList<>();
+        for (String path :
+                Git.pathsIn(git.ask("ls-tree", "-r", "-z", "--name-only", GitStream.MAIN))) {
+            boolean mayBeKey = withKeys.contains(GitStream.MAIN + ':' + path);
+            if (Secrets.isSecretFile(path, mayBeKey ? git.content(GitStream.MAIN, path) : null)) {
+                secrets.add(path);
+            }
+        }
+        return secrets;
+    }
+
+    /** Closes it to other users, as a checkout is. */
+    public void closeToOthers(Consumer<String> notes) throws IOException {
+        RepositoryAccess.closeToOthers(git.directory(), notes);
     }
 }

@@ -19,9 +19,6 @@ import org.jpmxcfs.log.model.Names;
 
 /** Matches the {@link SecretSettings#MASK masks} in a file from git with secrets, by name. */
 public final class MaskedSecrets {
-    /** Splits a text into its lines and their separators. */
-    private static final Pattern AROUND_SEPARATORS = Pattern.compile("(?<=[\n\0])|(?=[\n\0])");
-
     /** An option that was appended to a mask is read as a part of the secret. */
     private static final Pattern WHOLE_MASK =
             Pattern.compile(Pattern.quote(MASK) + "(?:[,;&\\s].*)?", Pattern.DOTALL);
@@ -142,7 +139,8 @@ public final class MaskedSecrets {
         String bracketed = ""; // a snapshot, or a section of Ceph
         String header = "";
         int offset = 0;
-        for (String line : AROUND_SEPARATORS.split(text, -1)) {
+        for (String ended : SecretSettings.lines(text)) {
+            String line = SecretSettings.withoutEnd(ended);
             boolean isProperty = line.matches("(?s)#?\\s.*");
             List<SecretSettings.Place> places = SecretSettings.placesIn(line);
             if (!places.isEmpty()) {
@@ -163,7 +161,7 @@ public final class MaskedSecrets {
             } else if (!isProperty && !line.isBlank() && !line.startsWith("#")) {
                 header = line.replaceAll("\\s", "");
             }
-            offset += line.length();
+            offset += ended.length();
         }
         return found;
     }

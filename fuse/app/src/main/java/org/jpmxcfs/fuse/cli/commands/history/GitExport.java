@@ -27,6 +27,9 @@ public record GitExport(
         DataDirectory data, ExportScope scope, OptionalLong since, Consumer<String> notes) {
     public FastExport.Exported write(ProgressListener progress) throws IOException {
         Optional<ImportingRepository> target = ImportingRepository.behind(ProcessHandle.current());
+        if (target.isPresent()) {
+            target.get().closeToOthers(notes);
+        }
         if (target.isPresent() && !scope.withSecrets()) {
             for (String secret : target.get().secrets()) {
                 notes.accept(

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
+import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -36,6 +37,8 @@ public record Drift(List<FileDifference> files, Set<String> states) {
         List<String> roots = scope.named().isEmpty() ? List.of("") : scope.named();
         SortedMap<String, byte[]> present = tree.contents(roots, scope::includes);
         SortedSet<String> paths = new TreeSet<>(present.keySet());
+        // No checkout has a private key, so its absence is no request to delete it.
+        paths.removeIf(path -> Secrets.isSecretFile(path, present.get(path)));
         paths.addAll(directory.files().keySet());
         paths.removeIf(path -> !directory.isComparable(path));
         List<FileDifference> files = new ArrayList<>();

@@ -89,7 +89,7 @@ final class Clone {
     }
 
     Set<String> pull(List<String> excluded, List<String> included) throws IOException {
-        GitPull pull = GitPull.into(directory, notes::add);
+        GitPull pull = GitPull.into(directory, notes::add, notes::add);
         try (OpenPast past = OpenPast.upTo(node.data(), node.lastIndex())) {
             long index =
                     pull.fetch(excluded, included).run(past, LATER, ProgressListener.NONE).index();

@@ -1,0 +1,117 @@
+package org.jpmxcfs.fuse.history.git.baseline;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a checkout keeps from git and from other users. */
+class CheckoutSecretsTest {
+    private static final String KEY =
+            "-----BEGIN PRIVATE KEY-----\nMadeUpOne\nMadeUpTwo\n-----END PRIVATE KEY-----\n";
+    private static final String CERTIFICATE =
+            KEY.replace("PRIVATE KEY", "CERTIFICATE").replace("MadeUp", "Public");
+    private static final String GUEST = "nodes/a/qemu-server/100.conf";
+
+    @TempDir private Path root;
+    private StoredNode node;
+    private Clone clone;
+
+    @BeforeEach
+    void open() throws IOException {
+        node = StoredNode.open(root.resolve("data"));
+        Clone.save(node, "site.crt", CERTIFICATE);
+        clone = new Clone(root.resolve("pve"), node);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        node.close();
+    }
+
+    @Test
+    void shouldCommitNoVersionWithAKeyAndPruneNoFileWithOne() throws IOException {
+        Clone.save(node, "privkey.pem", KEY);
+        clone.pull();
+        assertEquals("site.crt", clone.git("ls-files"));
+
+        Clone.save(node, "site.crt", CERTIFICATE + KEY);
+        clone.pull();
+
+        assertEquals("", clone.git("ls-files"));
+        assertFalse(clone.git("log", "--all", "--patch").contains("MadeUp"));
+        assertEquals(Map.of(), clone.sides());
+        assertEquals(Set.of(), clone.overwrite());
+
+        Clone.save(node, "site.crt", CERTIFICATE);
+        clone.pull();
+
+        assertEquals(CERTIFICATE, clone.read("site.crt"));
+    }
+
+    @Test
+    void shouldTakeAKeyOutOfAnEarlierCheckoutAndLeaveItInTheTree() throws IOException {
+        Clone.save(node, "site.crt", CERTIFICATE + "\n");
+        Clone.save(node, "deploy", KEY);
+        clone.pullUnmasked("site.crt", "deploy");
+
+        assertEquals(Set.of(), clone.pull());
+
+        assertEquals("site.crt", clone.git("ls-files"));
+        assertEquals(Set.of(), clone.apply());
+        assertEquals(KEY, Clone.textOn(node, "deploy"));
+    }
+
+    @Test
+    void shouldKeepAKeyInTheNotesOfAGuestThatIsEditedInTheCheckout() throws IOException {
+        String notes = KEY.replaceAll("(?m)^", "#");
+        Clone.save(node, GUEST, notes + "cores: 1\nname: web\n");
+        clone.pull();
+        clone.commit(GUEST, clone.read(GUEST).replace("cores: 1", "cores: 2"));
+        Clone.save(node, GUEST, notes + "cores: 1\nname: shop\n");
+
+        assertEquals(Set.of(), clone.pull());
+        assertEquals(Set.of(GUEST), clone.apply(GUEST));
+
+        assertEquals(notes + "cores: 2\nname: shop\n", Clone.textOn(node, GUEST));
+        assertFalse(clone.git("log", "--all", "--patch").contains("MadeUp"));
+    }
+
+    @Test
+    void shouldCloseAnExistingRepositoryToOthersAndKeepItsGroup() throws IOException {
+        Files.createDirectory(clone.directory);
+        clone.git("init", "--quiet");
+        Files.setAttribute(clone.directory, "unix:mode", 02775);
+
+        clone.pull();
+
+        assertEquals(02770, modeOf(clone.directory));
+        assertTrue(clone.notes.get(0).contains("closed to other users"), clone.notes::toString);
+    }
+
+    @Test
+    void shouldCloseTheObjectsOfALinkedWorkingTree() throws IOException {
+        Path objects = root.resolve("objects.git");
+        Files.createDirectory(clone.directory);
+        clone.git("init", "--quiet", "--separate-git-dir=" + objects);
+        Files.setAttribute(objects, "unix:mode", 0755);
+
+        clone.pull();
+
+        assertEquals(0750, modeOf(objects));
+    }
+
+    private static int modeOf(Path directory) throws IOException {
+        return (Integer) Files.getAttribute(directory, "unix:mode") & 07777;
+    }
+}
