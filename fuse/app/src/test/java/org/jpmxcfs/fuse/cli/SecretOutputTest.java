@@ -67,6 +67,34 @@ class SecretOutputTest {
         assertTrue(whole.contains("password=made-up") && whole.contains("made-up-file"), whole);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "diff --from=1",
+                "diff --from=1 --json",
+                "diff 100",
+                "diff priv/backup.pw",
+                "history -p",
+                "history -p priv"
+            })
+    void shouldMaskAPatchInAPipeAndWarnOfIt(String command) {
+        CommandRun masked = CommandRun.on(data, command.split(" ", -1));
+        CommandRun whole = CommandRun.on(data, (command + " --with-private").split(" ", -1));
+
+        assertFalse(masked.out().contains("made-up"), masked.out());
+        assertTrue(masked.err().contains("secrets are hidden"), masked.err());
+        assertTrue(whole.out().contains("made-up"), whole.out());
+        assertFalse(whole.err().contains("secrets are hidden"), whole.err());
+    }
+
+    @Test
+    void shouldNotWarnOfAPatchWithoutSecrets() {
+        CommandRun run = CommandRun.on(data, "diff", "100", "--from=1", "--to=" + start);
+
+        assertTrue(run.out().contains("+cores: 1"), run.out());
+        assertFalse(run.err().contains("secrets"), run.err());
+    }
+
     @Test
     void shouldKeepTheViewOfTheHistoryPrivate() throws IOException {
         assertEquals(0, CommandRun.on(data, "history").status());

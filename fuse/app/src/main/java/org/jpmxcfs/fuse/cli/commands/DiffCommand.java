@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cli.commands.history.PatchText;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
@@ -26,7 +27,6 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.model.Names;
-import org.jpmxcfs.log.model.TreePaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -78,7 +78,8 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
     @Option(
             names = "--with-private",
             description =
-                    "Show passwords, priv and private keys also on a terminal; a pipe always gets them.")
+                    "Also show secret settings, private keys, and the files in priv and"
+                            + " nodes/*/priv. A patch needs this.")
     private boolean withPrivate;
 
     @Mixin private JsonOption json;
@@ -97,19 +98,17 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
             long removed,
             String unified) {}
 
-    private Subject subject; // null before it is read
     private List<String> warnings = List.of();
-    private boolean hidesSecrets;
 
     @Override
     protected void run() throws IOException {
         Terminal terminal = Terminal.ofOutput();
         boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
-        hidesSecrets = isScreen && !withPrivate;
+        PatchText patch = new PatchText(withPrivate);
         List<FileDifference> files = read();
         warnings.forEach(this::note);
         if (json.isWanted()) {
-            printJson(files);
+            printJson(files, patch);
         } else if (files.isEmpty()) {
             note(isAll ? "nothing differs" : "nothing differs in the configuration");
         } else if (isStat) {
@@ -121,23 +120,26 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                     "file");
         } else {
             files.stream()
-                    .map(this::lines)
+                    .map(patch::linesOf)
                     .flatMap(List::stream)
                     // A program such as patch needs each byte.
                     .map(line -> isScreen ? terminal.diffLine(line) : line)
                     .forEach(line -> out.print(line + "\n"));
         }
+        out.flush();
+        patch.warning().ifPresent(this::note);
     }
 
-    private void printJson(List<FileDifference> files) {
-        Comparison.withMigrations(files).forEach(file -> json.print(forPrograms(file), warnings));
+    private void printJson(List<FileDifference> files, PatchText patch) {
+        Comparison.withMigrations(files)
+                .forEach(file -> json.print(forPrograms(file, patch), warnings));
         if (files.isEmpty() && !warnings.isEmpty()) {
             // An empty output would say that nothing has changed.
             json.print(new Differing(null, null, null, null, 0, 0, isStat ? null : ""), warnings);
         }
     }
 
-    private Differing forPrograms(FileDifference file) {
+    private Differing forPrograms(FileDifference file, PatchText patch) {
         Stat stat = Stat.of(file);
         return new Differing(
                 file.before() == null ? null : Names.toText(file.pathBefore()),
@@ -148,22 +150,9 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                 stat.removed,
                 isStat
                         ? null
-                        : lines(file).stream()
+                        : patch.linesOf(file).stream()
                                 .map(line -> line + "\n")
                                 .collect(Collectors.joining()));
-    }
-
-    private List<String> lines(FileDifference file) {
-        return hidesSecrets ? withoutSecrets(file) : file.unified();
-    }
-
-    /** A secret file is shown if it was asked for by its own path. */
-    private List<String> withoutSecrets(FileDifference file) {
-        return file.isSecret() && !TreePaths.isSecret(subject.path())
-                ? List.of(
-                        Printable.path(file.pathAfter())
-                                + " differs (secret; --with-private shows it)")
-                : file.masked().unified();
     }
 
     private List<FileDifference> read() throws IOException {
@@ -173,7 +162,8 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                 reading(),
                 history -> {
                     Optional<PastMoment> end = history.locate(Optional.ofNullable(to));
-                    subject = history.subject(path, treePath.name(), PastMoment.indexOf(end));
+                    Subject subject =
+                            history.subject(path, treePath.name(), PastMoment.indexOf(end));
                     Optional<Change> named =
                             ChangeName.parse(path).isEmpty() || history.knows(subject)
                                     ? Optional.empty()

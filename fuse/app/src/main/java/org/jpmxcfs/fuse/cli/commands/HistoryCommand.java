@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.commands.history.ChangeListing;
 import org.jpmxcfs.fuse.cli.commands.history.GitExport;
+import org.jpmxcfs.fuse.cli.commands.history.PatchText;
 import org.jpmxcfs.fuse.cli.commands.history.SupersededListing;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.ChangeOptions;
@@ -278,9 +279,14 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
 
     private boolean print(ChangeListing listing, ChangeQuery query) throws IOException {
         listing.history().view().unsearched(query).ifPresent(this::note);
-        return withPatch
-                ? listing.printPatches(query, withPrivate)
-                : listing.printChanges(query, json.isWanted());
+        if (!withPatch) {
+            return listing.printChanges(query, json.isWanted());
+        }
+        PatchText patch = new PatchText(withPrivate);
+        boolean hasAny = listing.printPatches(query, patch);
+        listing.out().flush();
+        patch.warning().ifPresent(this::note);
+        return hasAny;
     }
 
     /** Lists what a word stands for that is no guest and no path. */

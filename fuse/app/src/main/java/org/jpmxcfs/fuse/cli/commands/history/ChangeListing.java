@@ -33,7 +33,6 @@ import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.Coverage.Gap;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -99,7 +98,7 @@ public record ChangeListing(
     }
 
     /** Prints a heading and the difference of each file. Returns whether there was any. */
-    public boolean printPatches(ChangeQuery query, boolean withPrivate) throws IOException {
+    public boolean printPatches(ChangeQuery query, PatchText patch) throws IOException {
         List<Change> found = new ArrayList<>();
         Terminal terminal = Terminal.ofOutput();
         Map<Long, Gap> toTell = new HashMap<>(); // by the number of the change that follows
@@ -113,7 +112,6 @@ public record ChangeListing(
         if (found.isEmpty()) {
             return false;
         }
-        boolean isAskedFor = withPrivate || TreePaths.isSecret(query.subject().path());
         BiConsumer<Change, FileDifference> print =
                 (change, file) -> {
                     Gap gap = toTell.remove(change.head().number());
@@ -122,12 +120,7 @@ public record ChangeListing(
                         out.println();
                     }
                     out.println(terminal.yellow(HistoryOutput.heading(change)));
-                    if (file.isSecret() && !isAskedFor) {
-                        out.println("(secret; --with-private shows it)");
-                    } else {
-                        FileDifference shown = withPrivate ? file : file.masked();
-                        shown.unified().stream().map(terminal::diffLine).forEach(out::println);
-                    }
+                    patch.linesOf(file).stream().map(terminal::diffLine).forEach(out::println);
                     out.println();
                 };
         history.readPast(
