@@ -149,12 +149,14 @@ class AccessTest {
         // then
         String compare = "/api/v1/compare?from=" + first;
         for (String asked : List.of("/api/v1/file?", "/api/v1/file?at=" + first, compare)) {
-            assertTrue(writer.get(asked + "&path=guest.conf").body().contains("made-up"), asked);
+            String withSecrets = asked + "&path=guest.conf&withPrivate=true";
+            assertTrue(writer.get(withSecrets).body().contains("made-up"), asked);
+            assertEquals(403, reader.get(withSecrets).statusCode(), asked);
             String answer = reader.get(asked + "&path=guest.conf").body();
             assertTrue(answer.contains("cipassword: **********"), answer);
             assertFalse(answer.contains("made-up"), answer);
         }
-        String difference = reader.get(compare).body();
+        String difference = writer.get(compare).body();
         assertTrue(difference.contains("+cipassword: ********** (changed)"), difference);
     }
 
@@ -306,9 +308,33 @@ class AccessTest {
                                 assertEquals(List.of(value), headers.allValues(name), name));
     }
 
-    /** The page asks for a click before it shows what is marked. */
     @Test
-    void shouldMarkSecretsForThePage() throws Exception {
+    void shouldShowAKeyOnlyToWhoAsksForSecretsOrNamesItsFile() throws Exception {
+        long before = write("site.pem", "certificate\n");
+        write("site.pem", "-----BEGIN PRIVATE KEY-----\nmade-up\n-----END PRIVATE KEY-----\n");
+        String file = "/api/v1/file?path=site.pem";
+        String compare = "/compare?path=site.pem&from=" + before;
+        String restore = "{\"path\":\"site.pem\",\"at\":\"%d\",\"dryRun\":true,\"withPrivate\":%b}";
+
+        for (HttpResponse<String> masked :
+                List.of(reader.get(file), writer.get(file + "&withPrivate=false"))) {
+            assertEquals("**********\n", masked.body());
+            assertEquals(List.of("true"), masked.headers().allValues("jpmxcfs-masked"));
+        }
+        assertTrue(writer.get(file).body().contains("made-up"));
+        assertTrue(reader.json(compare).at("/files/0/hidden").asBoolean());
+        assertTrue(writer.json(compare).at("/files/0/masked").asBoolean());
+        assertTrue(writer.json(compare + "&withPrivate=true").toString().contains("made-up"));
+        for (boolean isAsked : List.of(true, false)) {
+            String plan =
+                    writer.send("POST", "/api/v1/restore", restore.formatted(before, isAsked))
+                            .body();
+            assertEquals(isAsked, plan.contains("made-up"), plan);
+        }
+    }
+
+    @Test
+    void shouldMarkSecretPaths() throws Exception {
         assertTrue(writer.json("/tree?path=" + KEY).at("/node/private").asBoolean());
         assertTrue(writer.json("/history?path=" + KEY).get("private").asBoolean());
         assertFalse(writer.json("/tree?path=storage.cfg").get("node").has("private"));
@@ -331,6 +357,11 @@ class AccessTest {
         // then
         assertEquals(403, reader.get("/api/v1/file?path=public-later&at=" + start).statusCode());
         assertEquals(403, reader.get("/api/v1/file?path=public-first&at=" + end).statusCode());
+        String then = "/api/v1/file?path=public-later&withPrivate=false&at=" + start;
+        assertEquals("**********\n", writer.get(then).body());
+        String restore = "{\"path\":\"public-later\",\"at\":\"" + start + "\"}";
+        String refusal = writer.send("POST", "/api/v1/restore", restore).body();
+        assertTrue(refusal.contains("was the secret priv/hidden-first"), refusal);
         for (String question : comparisons) {
             JsonNode files = writer.json(question).get("files");
             assertEquals(List.of("true"), files.findValuesAsText("hidden"), question);
@@ -379,14 +410,18 @@ class AccessTest {
         // given
         long first = write("priv/read", "1\n");
         write("priv/read", "2\n");
-        String preview = "{\"path\":\"priv/read\",\"at\":\"%d\",\"dryRun\":true}".formatted(first);
+        String preview =
+                "{\"path\":\"priv/read\",\"at\":\"%d\",\"dryRun\":true,\"withPrivate\":true}"
+                        .formatted(first);
 
         try (Logged logged = loggedBy("ApiRequest")) {
             // when
             writer.get("/api/v1/file?path=storage.cfg");
             writer.get("/api/v1/file?path=priv/read");
             writer.get("/api/v1/file?path=priv/read&at=" + first);
+            writer.get("/api/v1/file?path=priv/read&withPrivate=false");
             writer.json("/compare?path=priv/read&from=" + first);
+            writer.json("/compare?path=priv/read&withPrivate=true&from=" + first);
             writer.send("POST", "/api/v1/restore", preview);
 
             // then

@@ -240,15 +240,16 @@ class HistoryPagesTest {
     }
 
     @Test
-    void shouldShowPrivateLinesOnlyIfTheirFileIsRequested() throws Exception {
+    void shouldShowPrivateLinesOnlyIfSecretsAreRequested() throws Exception {
         node.files().makeDirectory("priv");
         write("priv/key", "secret\n");
 
         String whole = client.json("/compare?from=1").toString();
-        String asked = client.json("/compare?path=priv/key&from=1").toString();
+        String named = client.json("/compare?path=priv/key&from=1").toString();
+        String asked = client.json("/compare?from=1&withPrivate=true").toString();
 
         assertTrue(whole.contains("priv/key"), whole);
-        assertFalse(whole.contains("secret"), whole);
+        assertFalse(whole.contains("secret") || named.contains("secret"), whole + named);
         assertTrue(asked.contains("secret"), asked);
     }
 

@@ -7,11 +7,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.http.WebRequest;
 import org.jpmxcfs.fuse.http.access.WebUser;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -21,6 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /** An authorized request. Its parameters are validated when they are read. */
 record ApiRequest(WebRequest web, WebUser caller) {
+    static final String WITH_PRIVATE = "withPrivate";
+
     private static final Logger LOG = LoggerFactory.getLogger(ApiRequest.class);
     private static final int PATH_LENGTH_MAX = 4_096;
     private static final int MOMENT_LENGTH_MAX = 100;
@@ -62,21 +62,22 @@ record ApiRequest(WebRequest web, WebUser caller) {
         return maySee(change.path()) && (change.target() == null || maySee(change.target()));
     }
 
-    /** A content as this user may see it. */
-    byte[] visible(byte[] content) {
-        return caller.isReadOnly() ? SecretSettings.masked(content) : content;
-    }
-
-    /** A difference as this user may see it. */
-    FileDifference visible(FileDifference file) {
-        return caller.isReadOnly() ? file.masked() : file;
-    }
-
-    /** Notes in the log that this user reads a path, if that is a secret. */
-    void logReading(String path) {
-        if (TreePaths.isSecret(path)) {
-            LOG.info("{} reads {} in the web UI", caller.name(), Printable.path(path));
+    /** Whether the parameter {@code withPrivate} asks for secrets. */
+    boolean asksForSecrets(boolean byDefault) throws Problem {
+        if (text(WITH_PRIVATE, MOMENT_LENGTH_MAX).isEmpty()) {
+            return byDefault && !caller.isReadOnly();
         }
+        boolean isAsked = flag(WITH_PRIVATE);
+        if (isAsked && caller.isReadOnly()) {
+            throw Problem.of(
+                    403, "a read-only token may not see secrets; leave out " + WITH_PRIVATE);
+        }
+        return isAsked;
+    }
+
+    /** Notes in the log that this user reads the secrets at or below a path. */
+    void logReading(String path) {
+        LOG.info("{} reads {} in the web UI", caller.name(), Printable.path(path));
     }
 
     Optional<Moment> moment(String name) throws Problem {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
@@ -37,6 +36,7 @@ record ChangeEndpoints(ApiContext context) {
         String path = request.path(body.path("path").asText(""));
         Moment at = ApiRequest.moment("at", body.path("at").asText(""));
         boolean isDry = body.path("dryRun").asBoolean(false);
+        boolean withSecrets = body.path(ApiRequest.WITH_PRIVATE).asBoolean(false);
         Prepared prepared = prepare(path, at, request.caller().by());
         String digest = prepared.plan.digest();
         if (!isDry && body.has("plan") && !body.get("plan").asText().equals(digest)) {
@@ -45,9 +45,9 @@ record ChangeEndpoints(ApiContext context) {
                     "the files have changed since the preview; look at what would be done now, and"
                             + " restore again");
         }
-        if (isDry) {
+        if (isDry && withSecrets) {
             request.logReading(path); // the answer has the lines that would change
-        } else {
+        } else if (!isDry) {
             LOG.info(
                     "{} restores {} as of entry {}",
                     request.caller().name(),
@@ -61,7 +61,7 @@ record ChangeEndpoints(ApiContext context) {
                         .put("plan", digest);
         ArrayNode kept = answer.putArray("kept");
         prepared.plan.kept().stream().sorted().map(Names::toText).forEach(kept::add);
-        answer.set("actions", actions(prepared, path, isDry));
+        answer.set("actions", actions(prepared, isDry, withSecrets));
         prepared.plan.notes().forEach(answer.putArray("notes")::add);
         prepared.plan.remarks().forEach(answer.putArray("remarks")::add);
         return ApiJson.answer(StatusJson.withWarnings(answer, prepared.warnings));
@@ -80,9 +80,9 @@ record ChangeEndpoints(ApiContext context) {
                 });
     }
 
-    private static ArrayNode actions(Prepared prepared, String path, boolean isDry) {
+    private static ArrayNode actions(Prepared prepared, boolean isDry, boolean withSecrets) {
         ArrayNode json = ApiJson.object().arrayNode();
-        DifferenceJson differences = new DifferenceJson(path, UnaryOperator.identity());
+        DifferenceJson differences = new DifferenceJson(withSecrets);
         for (RestorationPlan.Step step : prepared.plan.steps()) {
             Action action = step.action();
             Optional<String> trouble =

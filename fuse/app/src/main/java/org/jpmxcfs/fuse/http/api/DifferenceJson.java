@@ -2,11 +2,10 @@ package org.jpmxcfs.fuse.http.api;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.log.model.Names;
-import org.jpmxcfs.log.model.TreePaths;
 
 /** The differences of files for one answer, whose total size is limited. */
 final class DifferenceJson {
@@ -15,23 +14,21 @@ final class DifferenceJson {
 
     private static final int BYTES_MAX = 2 << 20;
 
-    private final boolean showsPrivate;
-    private final UnaryOperator<FileDifference> mask;
+    private final boolean withSecrets;
     private int bytes;
 
-    /**
-     * Private files stay hidden unless the requested path is private itself.
-     *
-     * @param mask is applied only to the files that are shown, since it reads all of their text
-     */
-    DifferenceJson(String askedFor, UnaryOperator<FileDifference> mask) {
-        this.mask = mask;
-        showsPrivate = TreePaths.isSecret(askedFor);
+    DifferenceJson(boolean withSecrets) {
+        this.withSecrets = withSecrets;
     }
 
     ObjectNode of(FileDifference whole) {
-        boolean isHidden = isHidden(whole);
-        FileDifference file = isHidden ? whole : mask.apply(whole);
+        boolean isWithheld = !withSecrets && whole.isSecret();
+        boolean isHidden = isWithheld || !fits(whole);
+        // Masking reads all of the text, so it is left to the files that are shown.
+        FileDifference file = isHidden || withSecrets ? whole : whole.masked();
+        boolean isMasked =
+                !Arrays.equals(file.before(), whole.before())
+                        || !Arrays.equals(file.after(), whole.after());
         boolean isBinary = file.isBinary();
         ObjectNode json =
                 ApiJson.object()
@@ -41,6 +38,7 @@ final class DifferenceJson {
                         .put("bytesAfter", size(file.after()))
                         .put("binary", isBinary)
                         .put("hidden", isHidden)
+                        .put("masked", isWithheld || isMasked)
                         .put("unified", isHidden ? "" : String.join("\n", file.unified()) + "\n");
         ArrayNode lines = json.putArray("lines");
         if (!isHidden && !isBinary) {
@@ -49,18 +47,16 @@ final class DifferenceJson {
         return json;
     }
 
-    private boolean isHidden(FileDifference file) {
-        boolean isPrivate =
-                TreePaths.isSecret(file.pathBefore()) || TreePaths.isSecret(file.pathAfter());
+    /** Whether the answer has room for a file, which then takes that room. */
+    private boolean fits(FileDifference file) {
         int size =
                 (file.before() == null ? 0 : file.before().length)
                         + (file.after() == null ? 0 : file.after().length);
-        boolean isLong = size > FILE_BYTES_MAX || bytes + size > BYTES_MAX;
-        if (isPrivate && !showsPrivate || isLong) {
-            return true;
+        if (size > FILE_BYTES_MAX || bytes + size > BYTES_MAX) {
+            return false;
         }
         bytes += size;
-        return false;
+        return true;
     }
 
     private static void add(ArrayNode lines, FileDifference.Line line) {

@@ -137,6 +137,7 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
         Optional<Moment> from = request.moment("from");
         Optional<Moment> to = request.moment("to");
         Predicate<String> isWanted = files(request, path);
+        boolean withSecrets = request.asksForSecrets(false);
         Result result =
                 context.read(
                         history -> {
@@ -148,7 +149,9 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
                                     history.warnings(subject, start, end, request::maySee));
                         });
         Comparison compared = result.compared();
-        request.logReading(path);
+        if (withSecrets) {
+            request.logReading(path);
+        }
         List<FileDifference> files =
                 compared.files().stream()
                         .filter(file -> request.maySee(file.pathBefore()))
@@ -156,7 +159,7 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
                         .toList();
         ObjectNode answer = ApiJson.object().put("from", compared.from()).put("to", compared.to());
         ArrayNode shown = answer.putArray("files");
-        DifferenceJson json = new DifferenceJson(path, request::visible);
+        DifferenceJson json = new DifferenceJson(withSecrets);
         files.stream().limit(FILES_MAX).forEach(file -> shown.add(json.of(file)));
         long further = compared.further().stream().filter(request::maySee).count();
         answer.put("more", files.size() - shown.size() + further);

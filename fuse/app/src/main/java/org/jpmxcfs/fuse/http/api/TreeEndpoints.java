@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -143,7 +145,6 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
     WebResponse file(ApiRequest request) throws IOException {
         String path = request.path();
         Optional<Moment> at = request.moment("at");
-        request.logReading(path);
         if (at.isEmpty()) {
             List<String> warnings = context.warningsOfPresent();
             return withWarning(content(request, presentTreeWith(path, warnings), path), warnings);
@@ -177,9 +178,6 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
             ApiRequest request, PastState then, PastMoment moment, String path) throws IOException {
         String name = then.nameOf(path);
         request.path(Names.toText(name)); // it may have been private under that name
-        if (!name.equals(path)) {
-            request.logReading(name);
-        }
         // A header cannot have every name of a file.
         return withWarning(
                 content(request, then.tree(), name), moment.warnings(name, any -> false));
@@ -204,10 +202,20 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         if (content == null) {
             return content(request, tree, path); // it was just replaced or deleted
         }
-        byte[] bytes = request.visible(content.toBytes());
+        byte[] whole = content.toBytes();
+        byte[] masked = Secrets.masked(path, whole);
+        boolean hasSecret = !Arrays.equals(masked, whole);
+        boolean isMasked =
+                !request.asksForSecrets(true) && hasSecret; // it names the file, as 'show' does
+        if (hasSecret && !isMasked) {
+            request.logReading(path);
+        }
+        byte[] bytes = isMasked ? masked : whole;
         String type =
                 Names.isText(bytes) ? "text/plain; charset=utf-8" : "application/octet-stream";
-        return WebResponse.of(200, type, bytes).with("etag", "\"" + entry.version() + "\"");
+        WebResponse answer =
+                WebResponse.of(200, type, bytes).with("etag", "\"" + entry.version() + "\"");
+        return isMasked ? answer.with("jpmxcfs-masked", "true") : answer;
     }
 
     private static Problem absent(String path, List<String> warnings) {

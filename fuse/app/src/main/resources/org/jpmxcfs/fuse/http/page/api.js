@@ -24,9 +24,10 @@ export async function ask(name, parameters = {}, signal = undefined) {
   return (await get(name, parameters, signal)).json();
 }
 
-/** The content of a file, now or at a moment. */
-export async function fileText(path, at, signal) {
-  return (await get('file', { path, at }, signal)).text();
+/** The `text` of a file, and whether a secret in it `isMasked`. */
+export async function fileText(parameters, signal) {
+  const response = await get('file', parameters, signal);
+  return { text: await response.text(), isMasked: response.headers.has('Jpmxcfs-Masked') };
 }
 
 /** Has something done. */

@@ -86,6 +86,31 @@ class PageIT {
     }
 
     @Test
+    void shouldHideAnOldSecretOfAMovedFileUntilAClick() throws IOException {
+        // given
+        Member first = cluster.member(1);
+        patiently(() -> Files.createDirectories(first.path("priv")));
+        writeOnAll("priv/moved", "made-up\n", "harmless\n");
+        patiently(() -> Files.move(first.path("priv/moved"), first.path("moved")));
+        browser.open(SITE + "/#/files/moved");
+        browser.click(".timeline li:last-child a");
+
+        // when
+        browser.click(".tabs a:last-child");
+
+        // then
+        browser.awaitText("pre.content", "**********");
+        browser.photograph("secret-hidden");
+
+        // when
+        browser.click(".masked button");
+
+        // then
+        browser.awaitText("pre.content", "made-up");
+        browser.awaitNoText(".detail", "Secrets are hidden");
+    }
+
+    @Test
     void shouldShowWhoChangedAGuestAndWhat() throws IOException {
         // given
         patiently(

@@ -54,8 +54,8 @@ export function openPlace(place, signal) {
   const readAll = async stop => {
     const { path, at } = shown.route;
     const before = at && Number(at) + 1; // what came later is not there yet at that moment
-    const [node, { private: isSecret, changes, next }] = await Promise.all([whatIsAt(path, at, stop), ask('history', { path, before, limit: PAGE, edits: true }, stop)]);
-    Object.assign(shown, { node, isSecret, changes, next });
+    const [node, { changes, next }] = await Promise.all([whatIsAt(path, at, stop), ask('history', { path, before, limit: PAGE, edits: true }, stop)]);
+    Object.assign(shown, { node, changes, next });
     await readShown(stop);
   };
   const readShown = async stop => {
@@ -63,10 +63,10 @@ export function openPlace(place, signal) {
     const range = rangeOf(shown.route, edits);
     Object.assign(shown, { edits, range, failure: '' });
     draw();
-    if (isHidden(shown) || !edits.length) {
+    if (!edits.length) {
       return;
     }
-    Object.assign(shown, { text: undefined, blame: undefined, comparison: undefined }, await readDetail(shown.route, range, stop));
+    Object.assign(shown, { text: undefined, blame: undefined, comparison: undefined, isMasked: false }, await readDetail(shown, stop));
     draw();
   };
 
@@ -76,7 +76,7 @@ export function openPlace(place, signal) {
       const { path, at } = shown.route;
       go(address('files', path, { at, from: Math.min(from, to), to: Math.max(from, to) }), { replace: true });
     },
-    restore: index => proposeRestore(shown.route.path, index, momentOf(index, shown.edits), isHidden(shown)),
+    restore: index => proposeRestore(shown.route.path, index, momentOf(index, shown.edits), shown.isRevealed),
     reveal: () => {
       shown.isRevealed = true;
       readShown(asking.signal).catch(fail);
@@ -94,14 +94,17 @@ export function openPlace(place, signal) {
 }
 
 /** What the chosen tab shows. */
-async function readDetail({ path, show }, { from, to }, stop) {
+async function readDetail({ route: { path, show }, range: { from, to }, isRevealed }, stop) {
+  const withPrivate = String(isRevealed);
   switch (show) {
     case 'content':
-      return { text: await fileText(path, to, stop) };
+      return fileText({ path, at: to, withPrivate }, stop);
     case 'blame':
       return { blame: await ask('blame', { path, at: to }, stop) };
-    default:
-      return { comparison: await ask('compare', { path, from, to, edits: true }, stop) };
+    default: {
+      const compared = await ask('compare', { path, from, to, edits: true, withPrivate }, stop);
+      return { comparison: compared, isMasked: compared.files.some(file => file.masked) };
+    }
   }
 }
 
@@ -119,11 +122,6 @@ async function whatIsAt(path, at, stop) {
 
 function concerns({ path, to }, place) {
   return [path, to].some(name => name === place || name?.startsWith(`${place}/`) || place === '');
-}
-
-/** Secrets are shown on a click, which the node notes in its log. */
-function isHidden({ isSecret, isRevealed }) {
-  return isSecret && !isRevealed;
 }
 
 /** The two moments that an address means: those that it names, else before and after the edit that led to one. */
@@ -180,10 +178,7 @@ function without({ node, route }) {
 }
 
 function detail(shown, on) {
-  const { route, node, range } = shown;
-  if (isHidden(shown)) {
-    return html`<p class="empty">Secrets of the cluster are here. The log notes who looks at them.</p><button @click=${on.reveal}>Show them</button>`;
-  }
+  const { route, node, range, isMasked } = shown;
   const tab = (show, name) => html`
     <a href=${address('files', route.path, { ...range, edit: undefined, at: route.at, show })} aria-current=${show === route.show ? 'true' : nothing}>${name}</a>`;
   return html`
@@ -191,6 +186,7 @@ function detail(shown, on) {
       <nav class="tabs" aria-label="What is shown">
         ${tab(undefined, 'Difference')}${tab('content', 'Whole file')}${isGuestPath(route.path) ? tab('blame', 'Blame') : nothing}
       </nav>`}
+    ${isMasked ? html`<p class="quiet masked">Secrets are hidden here. The log notes who looks at them. <button @click=${on.reveal}>Show them</button></p>` : nothing}
     ${tabContent(shown, on)}`;
 }
 

@@ -11,13 +11,13 @@ import { report, tell } from './notice.js';
  * Asks whether to bring `path` back as it was after entry `at`.
  *
  * @param when that moment in words
- * @param areLinesHidden whether contents are secrets that nobody has asked to see
+ * @param withPrivate whether the user has asked to see secrets
  */
-export async function proposeRestore(path, at, when, areLinesHidden) {
+export async function proposeRestore(path, at, when, withPrivate) {
   const wanted = { path, at: String(at) };
   try {
-    const proposal = await order('restore', { ...wanted, dryRun: true });
-    propose(close => page({ path, when }, proposal, areLinesHidden, () => carryOut(wanted, proposal.plan, close), close));
+    const proposal = await order('restore', { ...wanted, dryRun: true, withPrivate });
+    propose(close => page({ path, when }, proposal, () => carryOut(wanted, proposal.plan, close), close));
   } catch (problem) {
     report(problem);
   }
@@ -39,24 +39,24 @@ async function carryOut(wanted, plan, close) {
   }
 }
 
-function page({ path, when }, { actions, kept, notes }, areLinesHidden, confirm, close) {
+function page({ path, when }, { actions, kept, notes }, confirm, close) {
   const troubles = actions.filter(action => action.trouble);
   const heading = actions.length ? `This makes ${counted(actions.length, 'change')}` : 'Nothing to do: it is like that now';
   return html`
     <h2 id="proposal">Restore ${pathText(path)} as of ${when}</h2>
     <p>${heading}. Nothing is deleted${kept.length ? `; ${counted(kept.length, 'newer file')} stay as they are` : ''}.</p>
-    <div class="actions">${actions.map(action => step(action, areLinesHidden))}${notes.map(note => html`<p>Note: ${note}</p>`)}</div>
+    <div class="actions">${actions.map(step)}${notes.map(note => html`<p>Note: ${note}</p>`)}</div>
     <footer>
       <button @click=${close}>Cancel</button>
       ${actions.length ? html`<button class="primary" autofocus ?disabled=${troubles.length > 0} @click=${confirm}>Restore</button>` : nothing}
     </footer>`;
 }
 
-function step({ kind, path, trouble, difference }, areLinesHidden) {
+function step({ kind, path, trouble, difference }) {
   if (trouble) {
     return html`<p class="notice bad">${path}: ${trouble}</p>`;
   }
   return difference
-    ? diff({ ...difference, hidden: difference.hidden || areLinesHidden })
+    ? diff(difference)
     : html`<p><span class="mark created">${kind}</span> ${pathText(path)}</p>`;
 }

@@ -125,6 +125,12 @@ final class ActionPlanner {
             return result();
         }
         String pathThen = then.nameOf(path);
+        if (TreePaths.isSecret(pathThen) && !TreePaths.isSecret(path)) {
+            throw new RefusedException(
+                    "%s was the secret %s then, and others could read it under its present name"
+                            .formatted(Printable.path(path), Printable.path(pathThen)),
+                    "restore that path instead");
+        }
         addParents(path);
         add(then, then.tree().find(pathThen), pathThen, path);
         for (long id : moved) {
