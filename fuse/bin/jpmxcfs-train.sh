@@ -111,7 +111,6 @@ use_history_once() {
 
 # Lets a second node with the port $2 join the daemon in the directory $1, which loads the classes of TLS for that.
 admit_once() {
-    local token
-    token=$("$self" cluster invite second "$1/mount")
-    "$self" cluster join "${token%%$'\n'*}" --address=127.0.0.1 --port="$2" --node=second --data-dir="$1/second"
+    "$self" cluster invite second "$1/mount" |
+        "$self" cluster join --address=127.0.0.1 --port="$2" --node=second --data-dir="$1/second"
 }

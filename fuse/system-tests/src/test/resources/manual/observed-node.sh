@@ -18,7 +18,7 @@ apt() { :; }
 # What the reader does at a terminal: answers a question, or ends a command.
 jpmxcfs() {
     case $* in
-        'history redact'*) command jpmxcfs "$@" <<<MadeUpPassword ;;
+        'history redact'*) command jpmxcfs "$@" --yes <<<MadeUpPassword ;;
         watch* | 'log --follow'*) timeout 5 jpmxcfs "$@" || (($? == 124)) ;;
         *) command jpmxcfs "$@" ;;
     esac

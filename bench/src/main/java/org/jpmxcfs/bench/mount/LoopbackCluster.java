@@ -39,7 +39,7 @@ final class LoopbackCluster implements AutoCloseable {
             ports.add(LoopbackPort.free(ports));
             String port = "--port=" + ports.get(number - 1);
             String verb = members.isEmpty() ? "create" : "join";
-            String argument = members.isEmpty() ? "bench" : invite(name);
+            String argument = members.isEmpty() ? "bench" : "--token-file=" + invite(name, place);
             run("cluster", verb, argument, "--node=" + name, "--address=127.0.0.1", port, data);
             run("--make-class-archive", data); // an installed program has one
             members.add(program.startMember(place, name));
@@ -50,9 +50,12 @@ final class LoopbackCluster implements AutoCloseable {
         }
     }
 
-    private String invite(String name) throws IOException, InterruptedException {
+    /** Returns the file with the token. */
+    private Path invite(String name, Path place) throws IOException, InterruptedException {
         String mount = members.get(0).mountPoint().toString(); // older versions lack --mount
-        return run("cluster", "invite", name, mount).lines().findFirst().orElseThrow();
+        Path token = place.resolve("token");
+        run("cluster", "invite", name, mount, "--out=" + token);
+        return token;
     }
 
     private long voterCount() throws IOException {

@@ -44,7 +44,7 @@ public final class RestartBenchmark {
     private static final String START_JPMXCFS =
             """
             jpmxcfs --make-class-archive --local
-            jpmxcfs service install
+            jpmxcfs service install --yes
             systemctl start jpmxcfs
             """;
 

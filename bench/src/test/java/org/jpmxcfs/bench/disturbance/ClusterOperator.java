@@ -167,7 +167,7 @@ final class ClusterOperator {
                 () -> node.separate(() -> false).status() == 0 || !canSpare(node));
         if (!node.node().isUp()) {
             require("the others accept a change after a separation", console::acceptsWrite);
-            console.run(On.MOUNT, "cluster", "remove", node.name()).requireSuccess();
+            console.run(On.MOUNT, "cluster", "remove", "--yes", node.name()).requireSuccess();
         }
     }
 
@@ -187,7 +187,7 @@ final class ClusterOperator {
                             "--yes",
                             "--root=" + console.daemon().beside("")
                         }
-                        : new String[] {"cluster", "remove", node.name()};
+                        : new String[] {"cluster", "remove", "--yes", node.name()};
         if (step.manner() == Manner.INTERRUPTED) {
             console.interrupt(() -> Files.exists(console.node().path(CONF_LOCK)), On.MOUNT, words);
             // The lock would expire after two minutes.
@@ -249,7 +249,7 @@ final class ClusterOperator {
         }
         node.node().host().plugIn();
         if (Files.exists(node.daemon().data("cluster", "cluster.json"))) {
-            node.run(On.DATA, "cluster", "leave", "--to-local", "--node=" + node.name())
+            node.run(On.DATA, "cluster", "leave", "--to-local", "--yes", "--node=" + node.name())
                     .requireSuccess();
         }
         if (step.manner() == Manner.INTERRUPTED) {
@@ -270,7 +270,8 @@ final class ClusterOperator {
             return true;
         }
         return (!console.lists(node)
-                        || console.run(On.MOUNT, "cluster", "remove", node.name()).status() == 0)
+                        || console.run(On.MOUNT, "cluster", "remove", "--yes", node.name()).status()
+                                == 0)
                 && node.run(On.DATA, invite(node)).status() == 0;
     }
 
@@ -458,7 +459,7 @@ final class ClusterOperator {
     }
 
     private void setAddresses(Function<OperatedNode, String> address) {
-        List<String> words = new ArrayList<>(List.of("cluster", "set-addresses"));
+        List<String> words = new ArrayList<>(List.of("cluster", "set-addresses", "--yes"));
         nodes.forEach(node -> words.add(node.name() + "=" + address.apply(node)));
         require(
                 "the addresses are set",

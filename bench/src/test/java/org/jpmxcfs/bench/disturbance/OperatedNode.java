@@ -82,7 +82,7 @@ record OperatedNode(DisturbedNode node, Member member) {
         String line =
                 "'%s' cluster leave --to-local --node=%s --data-dir='%s'"
                         .formatted(Daemon.launcher(), name(), daemon().data());
-        TypedCommand typed = TypedCommand.of(Path.of("/bin/bash"), line, "n");
+        TypedCommand typed = TypedCommand.of(line, "n");
         return logged(new CommandRun(typed.status(), typed.shown(), ""), "cluster", "leave");
     }
 

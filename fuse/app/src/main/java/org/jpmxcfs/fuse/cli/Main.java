@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cli.commands.HeapLimit;
 import org.jpmxcfs.fuse.cli.hosted.CommandHost;
 import org.jpmxcfs.fuse.cli.options.Converters;
+import org.jpmxcfs.fuse.cli.options.Keyboard;
 import org.jpmxcfs.fuse.cli.text.ErrorLines;
 import org.jpmxcfs.fuse.cli.text.LineWriter;
 import org.jpmxcfs.fuse.historyprocess.HistoryProcess;
@@ -63,6 +64,7 @@ public final class Main implements CommandHost.Program {
             HistoryProcess.serve(node -> CommandHost.ofThisProcess(new Main(), node));
             System.exit(0);
         }
+        Keyboard.enable();
         PrintWriter out = writer(FileDescriptor.out);
         PrintWriter err = writer(FileDescriptor.err);
         int status = run(out, err, args);

@@ -137,7 +137,7 @@ class RecordedArchiveTest {
 
         CommandRun.assertRefused(
                 "half of a repair", CommandRun.on(data, "show", "101", "--at=qwlptfxt"));
-        run("journal", "repair");
+        run("journal", "repair", "--yes");
 
         assertEquals("memory: 3072\nname: guest101\n", run("show", "101", "--at=qwlptfxt"));
     }

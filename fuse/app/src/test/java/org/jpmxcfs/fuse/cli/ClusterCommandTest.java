@@ -137,7 +137,8 @@ class ClusterCommandTest {
 
         // when / then
         assertRefused("data directory is in use by the daemon", create("home"));
-        assertRefused("data directory is in use by the daemon", cluster("leave", "--to-local"));
+        assertRefused(
+                "data directory is in use by the daemon", cluster("leave", "--to-local", "--yes"));
         daemon.close();
         create("home");
         daemon = DataDirLock.take(new DataDirectory(dir));
@@ -178,7 +179,7 @@ class ClusterCommandTest {
                 List.of(
                         "db export %s --data-dir=%s".formatted(file, dir),
                         "db import %s %s".formatted(file, data),
-                        "cluster leave --to-local --node=node1 " + data,
+                        "cluster leave --to-local --yes --node=node1 " + data,
                         "cluster create home --node=node1 --address=10.0.0.1 " + data)) {
             CommandRun run = CommandRun.of(command.split(" "));
             assertEquals(0, run.status(), command + ": " + run);
@@ -199,7 +200,7 @@ class ClusterCommandTest {
         write("nodes/node2/qemu-server/100.conf", "cores: 1");
 
         // when
-        CommandRun run = cluster("leave", "--to-local");
+        CommandRun run = cluster("leave", "--to-local", "--yes");
 
         // then
         assertEquals(0, run.status(), run.err());
@@ -213,7 +214,8 @@ class ClusterCommandTest {
             assertEquals("cores: 1", read(node, "nodes/node2/qemu-server/100.conf"));
         }
         assertEquals(1, countOf("cluster."));
-        assertRefused(dir + ": this node is in no cluster", cluster("leave", "--to-local"));
+        assertRefused(
+                dir + ": this node is in no cluster", cluster("leave", "--to-local", "--yes"));
         assertEquals(0, create("again").status());
     }
 
@@ -225,7 +227,7 @@ class ClusterCommandTest {
         write("nodes/node2/qemu-server/100.conf", "cores: 1");
 
         // when
-        CommandRun run = cluster("leave", "--to-local", "--purge");
+        CommandRun run = cluster("leave", "--to-local", "--yes", "--purge");
 
         // then
         assertTrue(run.out().contains("nodes/node2: removed"), run.out() + run.err());
@@ -243,7 +245,7 @@ class ClusterCommandTest {
         giveUpState();
 
         // when
-        CommandRun run = cluster("leave", "--to-local");
+        CommandRun run = cluster("leave", "--to-local", "--yes");
 
         // then
         assertEquals(0, run.status(), run::toString);
@@ -297,7 +299,7 @@ class ClusterCommandTest {
         Files.move(dir.resolve("cluster"), dir.resolve("cluster.2026-01-01T000000Z"));
 
         // when
-        CommandRun run = cluster("leave", "--to-local", "--purge", "--node=berlin");
+        CommandRun run = cluster("leave", "--to-local", "--yes", "--purge", "--node=berlin");
 
         // then
         assertRefused("the tree has no directory nodes/berlin", run);
@@ -332,7 +334,7 @@ class ClusterCommandTest {
         NodeRecord.change(new DataDirectory(dir), now -> now.withRenaming("node1 berlin"));
 
         // when
-        CommandRun run = cluster("leave", "--to-local", "--purge");
+        CommandRun run = cluster("leave", "--to-local", "--yes", "--purge");
 
         // then
         assertEquals(0, run.status(), run::toString);
@@ -414,7 +416,7 @@ class ClusterCommandTest {
                 "this node has not received the tree of the cluster yet",
                 cluster("recover", "--force-new-cluster", "--yes"));
         assertTrue(NodeState.isMember(new DataDirectory(dir)));
-        assertEquals(0, cluster("leave", "--to-local").status());
+        assertEquals(0, cluster("leave", "--to-local", "--yes").status());
     }
 
     @Test
@@ -428,7 +430,7 @@ class ClusterCommandTest {
         assertRefused(
                 "after an interrupted recovery, see docs/emergency.md#quorum-is-lost-permanently",
                 cluster("recover", "--force-new-cluster", "--yes"));
-        assertEquals(0, cluster("leave", "--to-local", "--node=node1").status());
+        assertEquals(0, cluster("leave", "--to-local", "--yes", "--node=node1").status());
         assertEquals(0, create("home").status());
         try (StoppedNode node = open()) {
             assertEquals("own", read(node, "nodes/node1/config"));
@@ -445,7 +447,7 @@ class ClusterCommandTest {
         Files.delete(data.journal().resolve(".began-empty"));
 
         // when
-        CommandRun run = cluster("leave", "--to-local");
+        CommandRun run = cluster("leave", "--to-local", "--yes");
 
         // then
         assertRefused("config.db is damaged, and cannot be rebuilt from the journal", run);
@@ -495,7 +497,7 @@ class ClusterCommandTest {
     void shouldInviteOnlyThroughAMount() {
         String missing = dir + ": jpmxcfs is not mounted here";
         assertRefused(missing, CommandRun.of("cluster", "invite", "node2", dir + ""));
-        assertRefused(missing, CommandRun.of("cluster", "remove", "node2", dir + ""));
+        assertRefused(missing, CommandRun.of("cluster", "remove", "--yes", "node2", dir + ""));
         assertRefused(missing, CommandRun.of("node", "remove", "node2", dir + ""));
         assertRefused(
                 "give a time from 1s to 30d, such as 30m, 1h or 7d, not '1y'",

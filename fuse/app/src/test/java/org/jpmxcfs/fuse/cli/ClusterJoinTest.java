@@ -131,9 +131,14 @@ class ClusterJoinTest {
         String saved = "\ufeff" + token + "\r\n";
         Path file = Files.write(dir.resolve("token"), saved.getBytes(StandardCharsets.UTF_16LE));
         CommandRun joined =
-                join("node2", "--token-file=" + file, "--address=10.0.0.2", "--port=6000");
+                join("node2", "--token-file=" + file, "--address=10.0.0.2", "--port=6000", "--yes");
         CommandRun again =
-                join("other", token.substring(0, 76), token.substring(76), "--address=10.0.0.3");
+                join(
+                        "other",
+                        token.substring(0, 76),
+                        token.substring(76),
+                        "--address=10.0.0.3",
+                        "--yes");
 
         // then
         assertEquals(0, joined.status(), joined.err());
@@ -183,7 +188,7 @@ class ClusterJoinTest {
 
         // when
         CommandRun refused = join("node2", token);
-        CommandRun joined = join("node2", token, "--replace", "--port=6000");
+        CommandRun joined = join("node2", token, "--replace", "--yes", "--port=6000");
 
         // then
         assertRefused("if you are sure, give --yes", refused);
@@ -206,7 +211,7 @@ class ClusterJoinTest {
         // given
         DataDirectory data = new DataDirectory(nodeWithGuest("node2"));
         String token = token("node2", Certificates.fingerprint(member.link().authority()));
-        assertEquals(0, join("node2", token, "--replace", "--port=6000").status());
+        assertEquals(0, join("node2", token, "--replace", "--yes", "--port=6000").status());
         Path aside = FormerTree.putAsideIn(data).get(0);
         assertNotNull(NodeRecord.of(data).adoption());
 
@@ -290,13 +295,13 @@ class ClusterJoinTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--yes, false", "--replace, false", "--yes, true", "--replace, true"})
+    @CsvSource({"--json, false", "--replace, false", "--json, true", "--replace, true"})
     void shouldHaveItsTreeAgainIfItLeavesBeforeItHasThatOfTheCluster(
             String option, boolean isStarted) throws Exception {
         // given
         DataDirectory data = new DataDirectory(nodeWithGuest("node2"));
         String token = token("node2", Certificates.fingerprint(member.link().authority()));
-        assertEquals(0, join("node2", token, option, "--port=6000").status());
+        assertEquals(0, join("node2", token, option, "--yes", "--port=6000").status());
         if (isStarted) { // and reaches no other member
             openOnce(data, "node2");
             assertTrue(Files.exists(data.database()));
@@ -305,7 +310,12 @@ class ClusterJoinTest {
         // when
         CommandRun left =
                 CommandRun.of(
-                        "cluster", "leave", "--to-local", "--purge", "--data-dir=" + data.path());
+                        "cluster",
+                        "leave",
+                        "--to-local",
+                        "--yes",
+                        "--purge",
+                        "--data-dir=" + data.path());
 
         // then
         assertEquals(0, left.status(), left::toString);
@@ -327,7 +337,8 @@ class ClusterJoinTest {
 
         // when
         CommandRun left =
-                CommandRun.of("cluster", "leave", "--to-local", "--data-dir=" + data.path());
+                CommandRun.of(
+                        "cluster", "leave", "--to-local", "--yes", "--data-dir=" + data.path());
 
         // then
         assertEquals(1, left.status(), left::toString);

@@ -86,7 +86,7 @@ class JsonResultsTest {
                         "--node=a",
                         "--address=127.0.0.1",
                         "--port=5999");
-        JsonNode left = result("cluster", "leave", "--to-local", "--node=a");
+        JsonNode left = result("cluster", "leave", "--to-local", "--yes", "--node=a");
 
         assertEquals(
                 json("{'cluster':'home','node':'a','addresses':['127.0.0.1'],'port':5999}"),

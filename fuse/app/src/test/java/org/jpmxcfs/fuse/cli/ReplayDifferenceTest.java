@@ -51,7 +51,7 @@ class ReplayDifferenceTest {
         store(EIGHT_CORES, NO_EFFECT);
 
         CommandRun.on(data, "journal", "verify");
-        CommandRun repair = CommandRun.on(data, "journal", "repair");
+        CommandRun repair = CommandRun.on(data, "journal", "repair", "--yes");
 
         assertTrue(repair.out().contains(DIFFERENCE), repair::toString);
         assertEquals(0, CommandRun.on(data, "db", "check").status());

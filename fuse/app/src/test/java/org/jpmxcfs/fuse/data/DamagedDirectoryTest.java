@@ -46,7 +46,7 @@ class DamagedDirectoryTest {
 
         // when
         CommandRun verified = run("journal", "verify");
-        CommandRun repaired = run("journal", "repair");
+        CommandRun repaired = run("journal", "repair", "--yes");
 
         // then
         assertEquals(1, verified.status());
@@ -92,7 +92,7 @@ class DamagedDirectoryTest {
         // when, then
         assertContains(run("db", "check", "--corosync-conf=" + temp.resolve("none")).out(), loss);
         assertContains(run("journal", "verify").err(), loss);
-        assertContains(run("journal", "repair").out(), loss);
+        assertContains(run("journal", "repair", "--yes").out(), loss);
         assertContains(
                 run("restore", "/", "--at=now", "--into=" + temp.resolve("a.db")).err(), loss);
         assertContains(startWith("de"), loss);

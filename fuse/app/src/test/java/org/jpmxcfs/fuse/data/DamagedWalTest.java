@@ -142,7 +142,7 @@ class DamagedWalTest {
 
         // then
         assertChecksAndExports(data);
-        assertSucceeds(CommandRun.on(data, "journal", "repair"));
+        assertSucceeds(CommandRun.on(data, "journal", "repair", "--yes"));
         assertStarts(data, damage);
     }
 

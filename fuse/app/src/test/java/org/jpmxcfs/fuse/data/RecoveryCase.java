@@ -394,10 +394,10 @@ final class RecoveryCase {
     private void judgeRepair(Start first, HistoryLayout layout) throws IOException {
         RecoveryAttempt node = attempt("repaired");
         if (damage.isMixed()) { // its history may be that of a journal which does not count
-            node.run("journal", "repair");
+            node.run("journal", "repair", "--yes");
         } else {
             Map<Long, TreeImage> before = node.pastTrees(layout.samples());
-            String plan = node.run("journal", "repair");
+            String plan = node.run("journal", "repair", "--yes");
             // A bridge needs room for its transfer, which may take it past the next checkpoint.
             long bridgeEnd =
                     BRIDGE.matcher(plan)
@@ -435,7 +435,7 @@ final class RecoveryCase {
     private void judgeLaterRepair() throws IOException {
         RecoveryAttempt node = attempt("later");
         node.recordMoreChanges();
-        node.run("journal", "repair");
+        node.run("journal", "repair", "--yes");
         expect(
                 RecoveryProperty.ADVISED_REPAIR_HELPS,
                 node.run("journal", "verify").contains("intact"));
@@ -517,7 +517,7 @@ final class RecoveryCase {
                 case 0 ->
                         node.whileRunning(
                                 UNLIMITED, (open, archive, retention) -> repairLive(retention));
-                case 1 -> node.run("journal", "repair");
+                case 1 -> node.run("journal", "repair", "--yes");
                 case 2 -> node.start();
                 case 3 -> {
                     hasDeleted = true;
@@ -599,7 +599,7 @@ final class RecoveryCase {
 
     private void judgeArchive(RecoveryAttempt node, Map<Long, List<TreeImage>> before)
             throws IOException {
-        node.run("journal", "repair");
+        node.run("journal", "repair", "--yes");
         // An archive that ends within a bridge cannot be compared with the journal.
         if (node.run("journal", "verify").contains("intact") && !node.endsWithBridge()) {
             Map<Long, List<TreeImage>> after = node.answers();

@@ -90,7 +90,7 @@ class ReportedDamageTest {
     void shouldRefuseAnEntryWithinAGap() throws IOException {
         spoilEdit();
 
-        assertEquals(0, CommandRun.on(data, "journal", "repair").status());
+        assertEquals(0, CommandRun.on(data, "journal", "repair", "--yes").status());
 
         CommandRun.assertRefused(
                 "has a gap", CommandRun.on(data, "show", "edited", "--at=" + editIndex));

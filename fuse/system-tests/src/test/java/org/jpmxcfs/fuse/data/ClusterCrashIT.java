@@ -124,7 +124,7 @@ final class ClusterCrashIT extends CrashTests {
             assertTrue(
                     invitation.err().contains("'jpmxcfs cluster remove node1'"),
                     invitation::toString);
-            machine.run("cluster", "remove", "node1", "--mount=" + NODE2.mountPoint());
+            machine.run("cluster", "remove", "--yes", "node1", "--mount=" + NODE2.mountPoint());
             tryInvite(machine, NODE1).requireSuccess();
         }
         tryJoin(machine, NODE1).requireSuccess();

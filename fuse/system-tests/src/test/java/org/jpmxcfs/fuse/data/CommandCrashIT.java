@@ -41,11 +41,8 @@ final class CommandCrashIT extends CrashTests {
                         .saying("a record fails its checksum", "plan: replace entries"),
                 repeatable("node restore", CommandCrashIT::backUp, NodeSteps::restore)
                         .comparing(CommandCrashIT::requireRestoredFiles),
-                Procedure.of(
-                                "a redaction",
-                                CommandCrashIT::leakPassword,
-                                machine -> redact(machine, "--yes"))
-                        .recoveredBy(machine -> redact(machine, "--json"))
+                Procedure.of("a redaction", CommandCrashIT::leakPassword, CommandCrashIT::redact)
+                        .recoveredBy(CommandCrashIT::redact)
                         .comparing(CommandCrashIT::requireNoLeak));
     }
 
@@ -69,7 +66,7 @@ final class CommandCrashIT extends CrashTests {
                 Procedure.of(
                                 "a redaction of a log line, the index and the mail",
                                 CommandCrashIT::spreadPassword,
-                                machine -> redact(machine, "--yes"))
+                                CommandCrashIT::redact)
                         .recoveredBy(CommandCrashIT::finishRedaction)
                         .comparing(CommandCrashIT::requireNoLeak));
     }
@@ -214,12 +211,12 @@ final class CommandCrashIT extends CrashTests {
     }
 
     private static void finishRedaction(CrashMachine machine) throws Exception {
-        redact(machine, "--json");
+        redact(machine);
         NodeSteps.awaitRedaction(machine, NODE1);
     }
 
     /** With {@code --json}, the command needs no history process. */
-    private static void redact(CrashMachine machine, String option) throws Exception {
+    private static void redact(CrashMachine machine) throws Exception {
         machine.start();
         NodeSteps.repeat(
                 machine,
@@ -228,7 +225,7 @@ final class CommandCrashIT extends CrashTests {
                 "redact",
                 "storage.cfg",
                 "--text-file=" + machine.outside("password"),
-                option);
+                "--yes");
     }
 
     private static List<Path> requireNoLeak(CrashMachine machine) throws Exception {

@@ -206,6 +206,6 @@ final class MemberCrashIT extends CrashTests {
         machine.start();
         machine.save("before-" + engine + ".cfg");
         NodeSteps.expireLocks(machine, TestNode.NODE1);
-        NodeSteps.repeat(machine, " already", "cluster", "switch-engine", engine);
+        NodeSteps.repeat(machine, " already", "cluster", "switch-engine", "--yes", engine);
     }
 }

@@ -50,14 +50,14 @@ class ClusterCommandsIT {
         CommandRun moved = daemon.run("cluster", "move-leader", mount + "");
         CommandRun invited = daemon.run("cluster", "invite", "node2", mount + "");
         CommandRun invitedAgain = daemon.run("cluster", "invite", "node1", mount + "");
-        CommandRun removed = daemon.run("cluster", "remove", "node1", mount + "");
-        CommandRun underDaemon = daemon.runOnData("cluster", "leave", "--to-local");
+        CommandRun removed = daemon.run("cluster", "remove", "--yes", "node1", mount + "");
+        CommandRun underDaemon = daemon.runOnData("cluster", "leave", "--to-local", "--yes");
         String conf = Files.readString(mount.resolve("corosync.conf"));
         String invitation = Files.readString(mount.resolve("priv/jpmxcfs/invitations/node2"));
         daemon.umount();
         CommandRun notMounted = daemon.run("cluster", "status", mount + "");
         CommandRun joined = join(invited.out().lines().findFirst().orElse(""));
-        CommandRun left = daemon.runOnData("cluster", "leave", "--to-local", "--purge");
+        CommandRun left = daemon.runOnData("cluster", "leave", "--to-local", "--yes", "--purge");
         CommandRun standalone = daemon.tryStart("--no-ipc");
         CommandRun inNoCluster = daemon.run("cluster", "status", "--verify", mount + "");
 
@@ -77,7 +77,9 @@ class ClusterCommandsIT {
         invited.requireSuccess();
         assertEquals(1, invited.out().lines().count(), invited.out());
         assertTrue(
-                invited.err().contains("run on node2: jpmxcfs cluster join TOKEN"), invited.err());
+                invited.err()
+                        .matches("(?s).*run on node2: jpmxcfs cluster join --.*paste the line.*"),
+                invited.err());
         assertFalse(invitation.contains(invited.out().lines().findFirst().orElseThrow()));
         assertLine("cluster home has a node node1 already", invitedAgain);
         assertLine("node1 is the only node of its cluster", removed);

@@ -121,13 +121,13 @@ class DayIT {
 
         // when the last one is taken back by the number that is shown
         String number = lines.get(lines.size() - 1).strip().split(" ")[0];
-        daemon.run("restore", file, "--undo=" + number).requireSuccess();
+        daemon.run("restore", "--yes", file, "--undo=" + number).requireSuccess();
 
         // then
         assertEquals("abc", Files.readString(daemon.mount("storage.cfg")));
 
         // when even the deletion is wanted
-        daemon.run("restore", file, "--at=" + number, "--exact").requireSuccess();
+        daemon.run("restore", "--yes", file, "--at=" + number, "--exact").requireSuccess();
 
         // then
         assertFalse(Files.exists(daemon.mount("storage.cfg")));

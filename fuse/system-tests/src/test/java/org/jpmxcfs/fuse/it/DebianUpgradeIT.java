@@ -39,7 +39,7 @@ class DebianUpgradeIT {
         apt("bookworm", "install --no-install-recommends default-jre-headless /shared/jpmxcfs.deb");
         system.sh(
                 """
-                jpmxcfs service install
+                jpmxcfs service install --yes
                 systemctl start jpmxcfs
                 echo kept >/etc/pve/probe
                 """);

@@ -135,7 +135,12 @@ class EditedDatabaseIT {
 
         // when: the command that it named
         String at = message.replaceAll("(?s).*restore / (--at=\\d+ --exact)'.*", "$1");
-        daemon.run("restore", daemon.mount().toString(), at.split(" ")[0], at.split(" ")[1])
+        daemon.run(
+                        "restore",
+                        "--yes",
+                        daemon.mount().toString(),
+                        at.split(" ")[0],
+                        at.split(" ")[1])
                 .requireSuccess();
 
         // then

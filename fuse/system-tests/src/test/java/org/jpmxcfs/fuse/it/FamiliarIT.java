@@ -172,7 +172,7 @@ class FamiliarIT {
         daemon.runOnData("stray", "take", find, "--overwrite", "--mount=" + daemon.mount())
                 .requireSuccess();
         assertEquals("stray", Files.readString(daemon.mount("differs")));
-        daemon.runOnData("stray", "drop", find).requireSuccess();
+        daemon.runOnData("stray", "drop", "--yes", find).requireSuccess();
         assertEquals(
                 "nothing was found\n", daemon.runOnData("stray", "list").requireSuccess().out());
     }
@@ -225,7 +225,7 @@ class FamiliarIT {
         assertTrue(here("journal", "stat").out().contains(daemon.data("journal").toString()));
         assertTrue(here("history", "storage.cfg").out().contains("storage changed"));
         assertTrue(here("diff", "storage.cfg").out().contains("+dir: changed"));
-        here("restore", "storage.cfg", "--at=" + then);
+        here("restore", "--yes", "storage.cfg", "--at=" + then);
         assertEquals("dir: local\n", Files.readString(file));
     }
 

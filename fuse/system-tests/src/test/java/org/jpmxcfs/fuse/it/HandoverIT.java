@@ -94,7 +94,7 @@ class HandoverIT {
         assertEquals("1\n", system.sh(kept));
         system.sh(
                 "head -c 256 /dev/urandom >/etc/corosync/authkey; systemctl start corosync;"
-                        + " jpmxcfs cluster switch-engine corosync");
+                        + " jpmxcfs cluster switch-engine --yes corosync");
         assertEquals("0\n", system.sh(kept));
     }
 

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.function.Executable;
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HistoryIT {
-    private static final Path BASH = Path.of("/bin/bash");
 
     @AutoClose private Daemon daemon;
     private int guestId = 1000;
@@ -75,7 +74,7 @@ class HistoryIT {
         CommandRun diff = daemon.run("diff", guest.toString(), "--from=" + then);
         CommandRun dry = daemon.run("restore", guest.toString(), "--at=" + then, "--dry-run");
         boolean isThereAfterDryRun = Files.exists(guest);
-        CommandRun restored = daemon.run("restore", guest.toString(), "--at=" + then);
+        CommandRun restored = daemon.run("restore", "--yes", guest.toString(), "--at=" + then);
 
         // then
         assertTrue(history.get(1).contains("node1  create"), history::toString);
@@ -108,9 +107,10 @@ class HistoryIT {
         Files.move(daemon.mount("nodes/node1", config), daemon.mount("nodes/node2", config));
 
         // when
-        CommandRun restored = daemon.run("restore", firewall.toString(), "--at=" + then);
+        CommandRun restored = daemon.run("restore", "--yes", firewall.toString(), "--at=" + then);
         CommandRun ofGuests =
-                daemon.run("restore", daemon.mount("nodes/node1").toString(), "--at=" + then);
+                daemon.run(
+                        "restore", "--yes", daemon.mount("nodes/node1").toString(), "--at=" + then);
 
         // then
         assertEquals(
@@ -142,7 +142,7 @@ class HistoryIT {
                     "PAGER=cat %s %s %s"
                             .formatted(
                                     ShellWord.of(Daemon.launcher()), command, ShellWord.of(file));
-            String shown = TypedCommand.of(BASH, line, "").shown();
+            String shown = TypedCommand.of(line, "").shown();
 
             // then
             assertTrue(shown.contains("a\t\\x1b[31mred\\x1b[2J"), shown);
@@ -152,7 +152,7 @@ class HistoryIT {
     }
 
     @Test
-    void shouldAskWhoeverTypesARestoreButNoScript() throws Exception {
+    void shouldAskOnTheTerminalHoweverARestoreIsStarted() throws Exception {
         // given
         Path guest = Files.writeString(daemon.mount(config), "cores: 1\n");
         String restore =
@@ -163,21 +163,31 @@ class HistoryIT {
         Files.writeString(guest, "cores: 2\n");
 
         // when
-        TypedCommand declined = TypedCommand.of(BASH, restore, "");
-        TypedCommand wrapped =
-                TypedCommand.of(BASH, "timeout --foreground 300 " + restore + " | cat", "n");
+        TypedCommand declined = TypedCommand.of(restore, "");
+        TypedCommand piped = TypedCommand.of("echo y | " + restore + " | cat", "n");
 
         // then
         assertTrue(declined.shown().contains("cores 2 -> 1"), declined::shown);
         assertEquals(1, declined.status(), declined::shown);
-        assertTrue(wrapped.hasAsked(), wrapped::shown);
+        assertTrue(piped.hasAsked(), piped::shown);
         assertEquals("cores: 2\n", Files.readString(guest));
 
+        for (String unattended :
+                List.of("%s </dev/null", "%s & wait $!", "echo y | setsid --wait %s")) {
+            // when
+            TypedCommand refused = TypedCommand.of(unattended.formatted(restore), "y");
+
+            // then
+            assertFalse(refused.hasAsked(), refused::shown);
+            assertTrue(refused.shown().contains("give --yes"), refused::shown);
+            assertEquals("cores: 2\n", Files.readString(guest));
+        }
+
         // when
-        TypedCommand scripted = TypedCommand.of(BASH, "bash " + ShellWord.of(script), "n");
+        TypedCommand scripted = TypedCommand.of("echo n | bash " + ShellWord.of(script), "y");
 
         // then
-        assertFalse(scripted.hasAsked(), scripted::shown);
+        assertTrue(scripted.hasAsked(), scripted::shown);
         assertEquals("cores: 1\n", Files.readString(guest));
     }
 
@@ -191,29 +201,24 @@ class HistoryIT {
                                 ShellWord.of(file),
                                 ShellWord.of(daemon.data()));
 
-        TypedCommand typed = TypedCommand.of(BASH, line, "n");
+        TypedCommand typed = TypedCommand.of(line, "n");
 
         assertFalse(typed.hasAsked(), typed::shown);
         assertEquals(0, typed.status(), typed::shown);
     }
 
     @Test
-    void shouldListVersionsAndAskBeforeARedactionInAShellThatWasUpgraded() throws Exception {
+    void shouldListVersionsAndAskBeforeARedaction() throws Exception {
         // given
         Path file = Files.writeString(daemon.mount("pasted"), "made-up password\n");
         long index = lastIndex();
         Files.writeString(file, "nothing\n");
-        Path bash = Files.copy(BASH, daemon.beside("bash"));
         String line =
-                "rm %s; %s history redact %s --at=%d --json"
-                        .formatted(
-                                ShellWord.of(bash),
-                                ShellWord.of(Daemon.launcher()),
-                                ShellWord.of(file),
-                                index);
+                "echo made-up | %s history redact %s --text-file=- --json"
+                        .formatted(ShellWord.of(Daemon.launcher()), ShellWord.of(file));
 
         // when
-        TypedCommand typed = TypedCommand.of(bash, line, "y");
+        TypedCommand typed = TypedCommand.of(line, "y");
 
         // then
         assertTrue(

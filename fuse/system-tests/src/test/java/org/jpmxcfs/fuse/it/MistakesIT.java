@@ -89,7 +89,7 @@ class MistakesIT {
                 wrongUse("log -n many", "'many' is not a whole number", "log --help"),
                 mistake("mount MOUNT/in --read-only", "MOUNT/in is inside the mount MOUNT"),
                 wrongUse("log --since=soon", "'soon' is not a time", "yesterday 9:00"),
-                wrongUse("cluster join --node=b", "give either TOKEN or --token-file=FILE"),
+                wrongUse("cluster join a --token-file=b", "give either TOKEN or --token-file=FILE"),
                 mistake("cluster join --token-file=/nodir/token", "/nodir/token does not exist"),
                 mistake("cluster join --token-file=/dev/null", "/dev/null holds no token", "--out"),
                 mistake("cluster create home --listen=here", "'here' is no IP", "--listen=IP"),

@@ -48,7 +48,7 @@ class NodeRestoreIT {
     void shouldBringBackASingleNode() throws IOException {
         // given
         BootedSystem old = machines.boot(1, "node1");
-        old.sh("echo secret >/etc/ssh/ssh_host_rsa_key; jpmxcfs service install");
+        old.sh("echo secret >/etc/ssh/ssh_host_rsa_key; jpmxcfs service install --yes");
         old.sh("systemctl start jpmxcfs");
         old.sh("mkdir -p $(dirname " + GUEST + "); echo 'memory: 1' >" + GUEST);
         machines.backUp(old, 1, "--passphrase-file=/shared/passphrase");

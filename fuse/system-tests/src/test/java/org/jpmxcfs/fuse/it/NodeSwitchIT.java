@@ -62,7 +62,7 @@ class NodeSwitchIT {
 
     @Test
     void shouldNotLeadOutOfTheServiceWithoutAWordAboutHa() {
-        system.sh("jpmxcfs service install --divert");
+        system.sh("jpmxcfs service install --yes --divert");
 
         String advice = system.sh("! jpmxcfs mount 2>&1");
         String warning = system.sh("jpmxcfs umount 2>&1");
@@ -80,7 +80,7 @@ class NodeSwitchIT {
                 echo 'JPMXCFS_OBSERVE_OPTIONS=--history=90d' >>/etc/default/jpmxcfs
                 systemctl enable jpmxcfs-observe
                 echo 3 >/run/calls-left
-                ! PATH=/opt/killing:$PATH jpmxcfs service install
+                ! PATH=/opt/killing:$PATH jpmxcfs service install --yes
                 ! systemctl is-enabled jpmxcfs-observe && ! systemctl is-enabled jpmxcfs
                 """);
         // and what a boot does
@@ -100,7 +100,7 @@ class NodeSwitchIT {
                 systemctl daemon-reload
                 """);
 
-        String failure = system.sh("! jpmxcfs service install --with=--group=none 2>&1");
+        String failure = system.sh("! jpmxcfs service install --yes --with=--group=none 2>&1");
 
         assertTrue(
                 failure.matches("(?s).*no such group.*serves /etc/pve again; .*pve-ha-lrm.*"),
@@ -108,12 +108,17 @@ class NodeSwitchIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"jpmxcfs service uninstall", "dpkg --remove jpmxcfs", IN_RESCUE_SYSTEM})
+    @ValueSource(
+            strings = {
+                "jpmxcfs service uninstall --yes",
+                "dpkg --remove jpmxcfs",
+                IN_RESCUE_SYSTEM
+            })
     void shouldGivePmxcfsAWholeDatabaseAfterARestartThatDidNotFinish(String wayBack) {
         // given a restart whose next daemon refuses its options
         system.sh(
                 """
-                jpmxcfs service install --divert
+                jpmxcfs service install --yes --divert
                 echo JPMXCFS_OPTIONS=--unknown >>/etc/default/jpmxcfs
                 echo newest-change >/etc/pve/probe
                 ! systemctl restart jpmxcfs
@@ -143,10 +148,17 @@ class NodeSwitchIT {
 
     private void goBackIfTheServiceDoesNotStart() {
         assertTrue(system.sh("jpmxcfs service install --dry-run").contains("  stop pmxcfs\n"));
+        assertTrue(system.sh("! jpmxcfs service install 2>&1").contains("give --yes"));
         assertEquals(PMXCFS, state());
 
         CommandRun failed =
-                system.run("jpmxcfs", "service", "install", "--divert", "--with=--group=none");
+                system.run(
+                        "jpmxcfs",
+                        "service",
+                        "install",
+                        "--yes",
+                        "--divert",
+                        "--with=--group=none");
 
         assertEquals(1, failed.status(), failed::toString);
         assertTrue(failed.err().contains("there is no such group"), failed::toString);
@@ -159,7 +171,7 @@ class NodeSwitchIT {
                 """
                 echo 'JPMXCFS_OBSERVE_OPTIONS="--daily-mail 06:00 --database=/x"' >>/etc/default/jpmxcfs
                 systemctl enable jpmxcfs-observe
-                jpmxcfs service install --divert
+                jpmxcfs service install --yes --divert
                 echo kept >/etc/pve/probe
                 """);
 
@@ -194,7 +206,7 @@ class NodeSwitchIT {
         String nodes = system.sh("corosync-quorumtool -l");
         assertTrue(nodes.endsWith(" (local)\n"), nodes);
 
-        for (String command : new String[] {"jpmxcfs service uninstall", "dpkg -r jpmxcfs"}) {
+        for (String command : new String[] {"jpmxcfs service uninstall --yes", "dpkg -r jpmxcfs"}) {
             CommandRun refused = system.run("sh", "-c", command);
 
             assertEquals(1, refused.status(), refused::toString);
@@ -209,7 +221,7 @@ class NodeSwitchIT {
 
     private void divertAtARestore() {
         system.sh("jpmxcfs node backup --unencrypted /root/node.tar.gz");
-        system.sh("jpmxcfs service uninstall --no-observer");
+        system.sh("jpmxcfs service uninstall --yes --no-observer");
         assertEquals(PMXCFS, state());
 
         system.sh("jpmxcfs node restore --yes /root/node.tar.gz");
@@ -245,7 +257,7 @@ class NodeSwitchIT {
 
     /** Kills the command after its n-th call that changes a unit; false if it makes fewer. */
     private boolean killAndRepeat(int call, String arguments, String wanted) {
-        String command = "jpmxcfs service " + arguments;
+        String command = "jpmxcfs service " + arguments + " --yes";
         String killing = "echo %d >/run/calls-left; PATH=/opt/killing:$PATH %s; exit $?";
         CommandRun first = system.run("sh", "-c", killing.formatted(call, command));
         if (first.status() == KILLED) {

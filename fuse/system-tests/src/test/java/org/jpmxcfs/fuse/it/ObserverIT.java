@@ -183,7 +183,7 @@ class ObserverIT {
 
         // when
         long first = machine.history("storage.cfg").get(1).path("index").asLong();
-        machine.jpmxcfs("restore", "storage.cfg", "--at=" + first);
+        machine.jpmxcfs("restore", "--yes", "storage.cfg", "--at=" + first);
 
         // then
         assertEquals("dir: local\n", Files.readString(machine.served("storage.cfg")));

@@ -87,7 +87,7 @@ class ObserverServiceIT {
                 advice);
 
         // when it takes the place of pmxcfs
-        system.sh("jpmxcfs service install");
+        system.sh("jpmxcfs service install --yes");
         system.sh("echo 'dir: other' >/etc/pve/storage.cfg");
 
         // then
@@ -106,7 +106,7 @@ class ObserverServiceIT {
                 printf '[Service]\\nRestart=no\\n' >/run/systemd/system/jpmxcfs.service.d/no.conf
                 systemctl daemon-reload
                 echo last >/etc/pve/last && systemctl kill --signal=KILL jpmxcfs
-                jpmxcfs service uninstall
+                jpmxcfs service uninstall --yes
                 """);
 
         // then

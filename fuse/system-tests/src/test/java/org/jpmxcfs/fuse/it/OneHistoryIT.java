@@ -104,6 +104,7 @@ class OneHistoryIT {
             node.run(
                             "history",
                             "redact",
+                            "--yes",
                             node.mount(path).toString(),
                             "--at=" + withSecret.number())
                     .requireSuccess();

@@ -119,7 +119,7 @@ class PackageIT {
 
         requireMainJob(program, version);
         CommandRun.of(program, "service", "install", "--root", system.toString()).requireSuccess();
-        CommandRun.of(program, "service", "uninstall", "--root", system.toString())
+        CommandRun.of(program, "service", "uninstall", "--yes", "--root", system.toString())
                 .requireSuccess();
         requireUnit(system);
         stayDisabledAtAFirstBoot(system);
@@ -153,7 +153,13 @@ class PackageIT {
         // given settings that the program itself has written
         Path system = root.resolve("system");
         Path settings = system.resolve("etc/default/jpmxcfs");
-        CommandRun.of(program, "service", "install", "--root=" + system, "--with=--history=90d")
+        CommandRun.of(
+                        program,
+                        "service",
+                        "install",
+                        "--yes",
+                        "--root=" + system,
+                        "--with=--history=90d")
                 .requireSuccess();
         String written = Files.readString(settings);
         assertTrue(written.contains("--history=90d"), written);

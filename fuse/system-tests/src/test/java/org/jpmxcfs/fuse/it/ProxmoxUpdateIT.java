@@ -80,7 +80,7 @@ class ProxmoxUpdateIT {
         system.sh(
                 """
                 systemctl stop pve-cluster
-                jpmxcfs service install --divert
+                jpmxcfs service install --yes --divert
                 systemctl start jpmxcfs
                 mkdir -p /etc/pve/sdn/fabrics
                 echo kept >/etc/pve/probe
@@ -108,7 +108,7 @@ class ProxmoxUpdateIT {
         assertServed();
 
         // when pmxcfs takes its place again, as before a question to its makers
-        system.sh("jpmxcfs service uninstall && systemctl enable --now pve-cluster");
+        system.sh("jpmxcfs service uninstall --yes && systemctl enable --now pve-cluster");
         assertEquals("pmxcfs", source());
         assertTrue(system.sh("cat /usr/bin/pmxcfs").contains("9.1.6"));
     }

@@ -97,10 +97,10 @@ class ServiceIT {
         assertEquals(1, status.status(), status::toString); // it does not run
 
         // and
-        node.run("service", "uninstall", "--root", root).requireSuccess();
+        node.run("service", "uninstall", "--yes", "--root", root).requireSuccess();
         assertTrue(Files.notExists(unit));
         assertTrue(!Files.isSymbolicLink(alias));
-        CommandRun again = node.run("service", "uninstall", "--root", root);
+        CommandRun again = node.run("service", "uninstall", "--yes", "--root", root);
         assertEquals(1, again.status(), again::toString);
         assertTrue(again.err().contains("not installed"), again::toString);
     }
@@ -152,7 +152,7 @@ class ServiceIT {
             assertEquals(Files.readSymbolicLink(pmxcfs), Files.readSymbolicLink(tool));
 
             // and
-            node.run("service", "uninstall", "--root", root.toString()).requireSuccess();
+            node.run("service", "uninstall", "--yes", "--root", root.toString()).requireSuccess();
             assertEquals("Corosync's", Files.readString(tool));
             assertEquals("the original", Files.readString(pmxcfs));
             Files.writeString(stray, "as before");

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code /etc/default/jpmxcfs} as people write it, and the commands that replace its options. */
 class SettingsFileIT {
     private static final String OPTIONS = "--metrics=9100 --history=3y";
-    private static final Path BASH = Path.of("/bin/bash");
 
     /** Each sets {@code NAME} to {@link #OPTIONS}. */
     private static final List<String> FORMS =
@@ -122,11 +121,11 @@ class SettingsFileIT {
                                             ? " service install --root=%s --with='%%s'"
                                             : " observe --install --root=%s %%s")
                                     .formatted(ShellWord.of(system));
-            TypedCommand first = TypedCommand.of(BASH, install.formatted(OPTIONS), "n");
+            TypedCommand first = TypedCommand.of(install.formatted(OPTIONS), "n");
             assertFalse(first.hasAsked(), first::shown);
 
             // when
-            TypedCommand declined = TypedCommand.of(BASH, install.formatted("--web"), "n");
+            TypedCommand declined = TypedCommand.of(install.formatted("--web"), "n");
 
             // then
             assertTrue(declined.shown().contains("are removed: " + OPTIONS), declined::shown);
@@ -135,15 +134,23 @@ class SettingsFileIT {
             assertEquals(OPTIONS, unit.options());
 
             // when a limit is named
-            TypedCommand lowering = TypedCommand.of(BASH, install.formatted("--history=365d"), "n");
+            TypedCommand lowering = TypedCommand.of(install.formatted("--history=365d"), "n");
 
             // then
             assertTrue(lowering.shown().contains("from 1096d,4GiB to 365d,4GiB"), lowering::shown);
             assertEquals(OPTIONS, unit.options());
 
             // when a script runs it
+            CommandRun refused = CommandRun.of("sh", "-c", install.formatted("--web"));
+
+            // then
+            assertTrue(refused.err().contains("give --yes"), refused::toString);
+            assertEquals(OPTIONS, unit.options());
+
+            // when the script consents
             CommandRun scripted =
-                    CommandRun.of("sh", "-c", install.formatted("--web")).requireSuccess();
+                    CommandRun.of("sh", "-c", install.formatted("--web") + " --yes")
+                            .requireSuccess();
 
             // then
             assertTrue(scripted.err().contains("are removed: " + OPTIONS), scripted::toString);

@@ -97,7 +97,7 @@ class SystemdIT {
         install("jpmxcfs.deb");
         assertEquals("inactive", state());
 
-        run("jpmxcfs", "service", "install", "--with=--metrics=9100 --audit=syslog")
+        run("jpmxcfs", "service", "install", "--yes", "--with=--metrics=9100 --audit=syslog")
                 .requireSuccess();
         run("systemctl", "start", UNIT).requireSuccess();
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -14,21 +13,22 @@ import java.util.Map;
  */
 public record TypedCommand(int status, String shown) {
     private static final String QUESTION_END = "[y/N] ";
+    private static final String TOKEN_PROMPT = "Token: ";
 
-    /** Runs a line, and types the answer if a question comes. */
-    public static TypedCommand of(Path bash, String line, String answer)
+    /** Runs a line, and types the answer at each question and at the prompt for a token. */
+    public static TypedCommand of(String line, String answer)
             throws IOException, InterruptedException {
         // The shell would replace itself with its last command.
-        String shell = "\"$TYPED_IN\" --norc +o history -ic \"$TYPED; exit\"";
+        String shell = "bash --norc +o history -ic \"$TYPED; exit\"";
         ProcessBuilder terminal = new ProcessBuilder("script", "-qec", shell, "/dev/null");
-        terminal.environment()
-                .putAll(Map.of("SHELL", "/bin/sh", "TYPED_IN", bash.toString(), "TYPED", line));
+        terminal.environment().putAll(Map.of("SHELL", "/bin/sh", "TYPED", line));
         Process process = terminal.redirectErrorStream(true).start();
         StringBuilder shown = new StringBuilder();
         try (Reader screen = process.inputReader(StandardCharsets.UTF_8);
                 Writer keyboard = process.outputWriter(StandardCharsets.UTF_8)) {
             for (int next = screen.read(); next >= 0; next = screen.read()) {
-                if (shown.append((char) next).toString().endsWith(QUESTION_END)) {
+                String text = shown.append((char) next).toString();
+                if (text.endsWith(QUESTION_END) || text.endsWith(TOKEN_PROMPT)) {
                     keyboard.append(answer).append('\n').flush();
                 }
             }

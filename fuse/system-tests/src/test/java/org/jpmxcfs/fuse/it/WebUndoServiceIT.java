@@ -54,7 +54,7 @@ class WebUndoServiceIT {
         Path shared = Files.createDirectory(root.resolve("shared"));
         system = BootedSystem.bootInstalled(shared, root.resolve("boot.log"));
         system.sh(INSTALL_PVESH);
-        system.sh("jpmxcfs service install --with=--web && systemctl restart jpmxcfs");
+        system.sh("jpmxcfs service install --yes --with=--web && systemctl restart jpmxcfs");
         system.sh(CHANGE_A_GUEST);
 
         String answer = system.sh(POST_UNDO);

@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -126,13 +125,13 @@ public final class HistoryRedactCommand extends PrintingCommand {
         }
         if (!json.isWanted()) {
             printVersions(found, mount, out);
-        } else if (!isDryRun && yes.asksAsTyped()) {
+        } else if (!isDryRun && yes.willAsk()) {
             printVersions(found, mount, err);
         }
         boolean isDone = false;
         List<String> ofPmxcfs = KnownHashes.missing(mount.status().order(), mount.data());
         if (!isDryRun) {
-            yes.askIfTyped("This cannot be undone. Remove the contents?");
+            yes.ask("This cannot be undone. Remove the contents?");
             new Redactions(mount.files()).add(found.redaction());
             try (ProgressLine progress = ProgressLine.on(err, "rewriting the journal")) {
                 long startNanos = System.nanoTime();
@@ -215,12 +214,8 @@ public final class HistoryRedactCommand extends PrintingCommand {
     }
 
     private String text() throws IOException {
-        Console terminal = textFile.equals("-") ? System.console() : null;
-        if (terminal != null) {
-            char[] typed = terminal.readPassword("Text to remove: ");
-            return typed == null ? "" : new String(typed);
-        }
-        return SavedText.firstLine(Path.of(textFile));
+        String text = SavedText.typedOrRead(Path.of(textFile), "Text to remove: ");
+        return text.lines().findFirst().orElse("");
     }
 
     /**

@@ -259,7 +259,7 @@ public final class JournalCommand extends CommandGroup {
             name = "repair",
             description = {
                 "Repair a damaged journal, and keep all history that can be read.",
-                "Stop the service first. Damage in the past becomes a gap in the history. Only if no database covers the damage does the journal end there. It shows its plan, and asks on a terminal. Damaged files are kept under dated names."
+                "Stop the service first. Damage in the past becomes a gap in the history. Only if no database covers the damage does the journal end there. It shows its plan, and asks. Damaged files are kept under dated names."
             },
             footer = "  jpmxcfs journal verify || jpmxcfs journal repair")
     void repair(@Mixin DataDirOption dataDir, @Mixin YesOption yes, @Mixin JsonOption json)
@@ -355,7 +355,7 @@ public final class JournalCommand extends CommandGroup {
                 text.println(
                         "plan: give up the damaged part of the archive, and keep all earlier and later changes; if a backup has the file, put that back instead");
                 text.flush();
-                yes.askIfTyped("Repair the archive?");
+                yes.ask("Repair the archive?");
                 kept.addAll(archive.repair(Instant.now()));
             }
             return faults;
@@ -375,7 +375,7 @@ public final class JournalCommand extends CommandGroup {
         text.println("result: " + plan.served());
         text.flush();
         if (!plan.repairs().isEmpty()) {
-            yes.askIfTyped("Repair the journal?");
+            yes.ask("Repair the journal?");
         }
     }
 

@@ -68,7 +68,7 @@ public final class ObserveCommand extends PrintingCommand {
             names = "--install",
             description =
                     "Install and start the observer as a service. Further options replace"
-                            + " the stored ones; on a terminal, it asks before it removes one.")
+                            + " the stored ones; it asks before it removes one.")
     private boolean isInstalling;
 
     @Option(
@@ -115,7 +115,7 @@ public final class ObserveCommand extends PrintingCommand {
             List<String> losses = units.lossesOfObserver(options);
             losses.forEach(this::note);
             if (!losses.isEmpty()) {
-                yes.askIfTyped("Continue?");
+                yes.ask("Continue?");
             }
             units.installObserver(options);
         }

@@ -50,8 +50,8 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a past version of a guest, a file or a directory.",
-            "Works also after it was deleted. Shows the difference first, and asks"
-                    + " unless a script runs it. A guest stays on its node and keeps its"
+            "Works also after it was deleted. Shows the difference first, and asks."
+                    + " A guest stays on its node and keeps its"
                     + " snapshots."
         },
         footer = {
@@ -242,7 +242,7 @@ public final class RestoreCommand extends PrintingCommand {
                                     new UndoOptions(true),
                                     undo -> undo.of(undone, subject));
                         });
-        new UndoDialogue(out, err, json.isWanted(), isDry, yes::askIfTyped)
+        new UndoDialogue(out, err, json.isWanted(), isDry, yes::ask)
                 .run(plan, treePath.mount().status());
     }
 
@@ -284,8 +284,8 @@ public final class RestoreCommand extends PrintingCommand {
                                                             ? "then"
                                                             : "before the gap")
                                             : "differs only in parts that a restore never changes"));
-        } else if (!isDry && !items.isEmpty()) {
-            yes.askIfTyped("Restore it?");
+        } else if (!isDry) {
+            yes.ask("Restore it?");
         }
         List<String> kept = plan.kept().stream().sorted().map(Printable::path).toList();
         kept.forEach(file -> people.println("keep     " + file));

@@ -76,10 +76,12 @@ public final class ServiceCommand extends CommandGroup {
         try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
             Optional<String> given = Optional.ofNullable(options);
             SwitchPlan plan = node.install(given, diverts);
+            List<String> losses = node.lossesOfInstall(given);
             boolean hasSwitched =
                     carryOut(
                             plan,
-                            node.lossesOfInstall(given),
+                            plan.isHandover() || !losses.isEmpty(),
+                            losses,
                             node.replayOfInstall(given),
                             planning);
             planning.json.print(
@@ -94,9 +96,13 @@ public final class ServiceCommand extends CommandGroup {
 
     /** Returns whether another daemon serves the node now. */
     private boolean carryOut(
-            SwitchPlan plan, List<String> losses, Optional<String> replay, PlanOptions planning)
+            SwitchPlan plan,
+            boolean needsConsent,
+            List<String> losses,
+            Optional<String> replay,
+            PlanOptions planning)
             throws IOException {
-        if (plan.isHandover() || planning.isDryRun()) {
+        if (needsConsent || planning.isDryRun()) {
             planning.say(plan.title());
             plan.texts().forEach(text -> planning.say("  " + text));
         }
@@ -108,8 +114,8 @@ public final class ServiceCommand extends CommandGroup {
         if (planning.isDryRun()) {
             return false;
         }
-        if (plan.isHandover() || !losses.isEmpty()) {
-            planning.confirmIfTyped();
+        if (needsConsent) {
+            planning.confirm();
         }
         plan.run(step -> note(step));
         plan.outcome().forEach(planning::say);
@@ -140,7 +146,7 @@ public final class ServiceCommand extends CommandGroup {
             throws IOException {
         try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
             SwitchPlan plan = node.uninstall(!isWithoutObserver);
-            boolean hasSwitched = carryOut(plan, List.of(), Optional.empty(), planning);
+            boolean hasSwitched = carryOut(plan, true, List.of(), Optional.empty(), planning);
             planning.json.print(new Uninstalled(ServiceUnit.NAME, hasSwitched, plan.texts()));
         }
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.data.StrayFiles;
@@ -129,8 +130,10 @@ public final class StrayCommand extends CommandGroup {
             name = "drop",
             description = "Delete the files that were found at TIME.",
             footer = "  jpmxcfs stray drop 2026-11-22T150405Z")
-    void drop(@Mixin FindOption find, @Mixin JsonOption json) throws IOException {
+    void drop(@Mixin FindOption find, @Mixin YesOption yes, @Mixin JsonOption json)
+            throws IOException {
         int count = find.files().size();
+        yes.ask("This cannot be undone. Delete %s?".formatted(Plural.of(count, "file")));
         find.strayFiles().drop(find.name);
         json.text().printf("%s: dropped, %s%n", find.name, Plural.of(count, "file"));
         json.print(new Dropped(find.name, count));

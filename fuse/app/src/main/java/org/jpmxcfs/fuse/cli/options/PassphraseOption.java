@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.cli.options;
 
-import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -41,17 +40,16 @@ public final class PassphraseOption {
 
     /** Asks for a passphrase, a new one twice; empty if there is no terminal. */
     public static Optional<char[]> ask(boolean isNew) throws UserException {
-        Console terminal = System.console();
-        if (terminal == null) {
-            return Optional.empty();
+        Optional<char[]> first = Keyboard.readSecret("Passphrase: ");
+        if (first.isEmpty()) {
+            return first;
         }
-        char[] first = terminal.readPassword("Passphrase: ");
-        if (first == null || first.length == 0) {
+        if (first.get().length == 0) {
             throw new UserException("the passphrase is empty: nothing was done");
         }
-        if (isNew && !Arrays.equals(first, terminal.readPassword("Once more: "))) {
+        if (isNew && !Arrays.equals(first.get(), Keyboard.readSecret("Once more: ").orElse(null))) {
             throw new UserException("the two passphrases differ: nothing was done");
         }
-        return Optional.of(first);
+        return first;
     }
 }

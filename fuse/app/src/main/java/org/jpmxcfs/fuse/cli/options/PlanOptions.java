@@ -52,9 +52,9 @@ public final class PlanOptions {
         yes.ask(reminder + " Continue?");
     }
 
-    /** Asks only a person who has typed the command: scripts call it without {@code --yes}. */
-    public void confirmIfTyped() throws UserException {
-        yes.askIfTyped("Continue?");
+    /** Asks whether to go on. */
+    public void confirm() throws UserException {
+        yes.ask("Continue?");
     }
 
     /** Prints a plan; {@code facts} are the fields that come first in JSON. */

@@ -6,6 +6,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jpmxcfs.log.util.UserException;
 
 /** A file with a password or a token, as people and Windows save it. */
@@ -16,6 +17,19 @@ public final class SavedText {
     private static final int BYTES_MAX = 64 << 10;
 
     private SavedText() {}
+
+    /** Like {@link #of}, but asks without echo if the file is standard input on a terminal. */
+    public static String typedOrRead(Path file, String prompt) throws IOException {
+        if (!file.equals(STANDARD_INPUT) || !Keyboard.isStandardInput()) {
+            return of(file);
+        }
+        Optional<char[]> typed = Keyboard.readSecret(prompt);
+        if (typed.isEmpty()) {
+            throw new UserException(
+                    "a secret cannot be typed while the output is redirected, or in the background: pipe it into the command");
+        }
+        return new String(typed.get());
+    }
 
     /** Reads a password, which is the first line. */
     public static String firstLine(Path file) throws IOException {

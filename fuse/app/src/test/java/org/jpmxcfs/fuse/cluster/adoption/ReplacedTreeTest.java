@@ -98,7 +98,8 @@ class ReplacedTreeTest {
         note(data, deleted);
 
         // when
-        CommandRun left = CommandRun.of("cluster", "leave", "--to-local", "--data-dir=" + data);
+        CommandRun left =
+                CommandRun.of("cluster", "leave", "--to-local", "--yes", "--data-dir=" + data);
 
         // then
         assertEquals(0, left.status(), left::toString);

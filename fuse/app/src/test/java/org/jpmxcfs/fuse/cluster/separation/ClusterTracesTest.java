@@ -140,7 +140,8 @@ class ClusterTracesTest {
     }
 
     private static CommandRun leave(Path machine, String... options) {
-        List<String> words = new ArrayList<>(List.of("cluster", "leave", "--to-local", "--node=b"));
+        List<String> words =
+                new ArrayList<>(List.of("cluster", "leave", "--to-local", "--yes", "--node=b"));
         words.add("--data-dir=" + StoppedMachine.data(machine));
         words.addAll(List.of(options));
         return CommandRun.of(words.toArray(String[]::new));

@@ -134,18 +134,19 @@ class SeparatedVoterTest {
     }
 
     @Test
-    void shouldWarnBeforeAVoterLeavesAndLetAScriptContinue() throws Exception {
+    void shouldWarnBeforeAVoterLeaves() throws Exception {
         // given
         members.stop(two);
         NodeSeparation.Confirmation declined =
                 warning -> {
-                    throw new UserException(warning);
+                    throw new UserException(warning.orElseThrow());
                 };
         assertThrows(UserException.class, () -> separation.leave("node2", false, declined));
         assertTrue(NodeState.isMember(data));
 
         // when
-        CommandRun run = CommandRun.of("cluster", "leave", "--to-local", "--data-dir=" + data);
+        CommandRun run =
+                CommandRun.of("cluster", "leave", "--to-local", "--yes", "--data-dir=" + data);
 
         // then
         assertEquals(0, run.status(), run::toString);

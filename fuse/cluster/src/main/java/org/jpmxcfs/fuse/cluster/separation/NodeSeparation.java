@@ -241,31 +241,30 @@ public record NodeSeparation(
         }
     }
 
-    /** Shows a warning, and throws if the administrator does not want to continue. */
+    /** Shows the warning, if any, and throws if the administrator does not want to continue. */
     @FunctionalInterface
     public interface Confirmation {
-        void require(String warning) throws UserException;
+        void require(Optional<String> warning) throws UserException;
     }
 
     /**
      * Only changes the membership and the tree, without a plan and copies. A voter is not refused,
      * because its cluster may no longer exist, as after {@code cluster recover}.
      */
-    public void leave(String node, boolean isPurging, Confirmation ofVoter) throws IOException {
+    public void leave(String node, boolean isPurging, Confirmation consent) throws IOException {
         DataDirLock held = DataDirLock.take(data);
         try (held) {
             if (NodeState.isMember(data)) {
                 Optional<AbsentVoter> voter =
                         AbsentVoter.of(node, new HostConfig(data.appliedCorosyncConf()).present());
-                if (voter.isPresent()) {
-                    ofVoter.require(voter.get().warning());
-                }
+                consent.require(voter.map(AbsentVoter::warning));
             } else {
                 try (StoppedNode stopped = StoppedNode.open(data, progress)) {
                     if (!hasTraces(stopped.files())) {
                         throw new UserException(data + ": this node is in no cluster");
                     }
                 }
+                consent.require(Optional.empty());
             }
             changeTree(node, isPurging, KeptFiles.none()).forEach(progress);
         }

@@ -290,7 +290,7 @@ class ClusterGrowthIT {
     private void takeTheRemovedNodeAgainWithAnIdThatNoneHasHad() throws Exception {
         // given
         Member host = cluster.others(removed).get(0);
-        removed.runOnData("cluster", "leave", "--to-local").requireSuccess();
+        removed.runOnData("cluster", "leave", "--to-local", "--yes").requireSuccess();
 
         // when
         CommandRun joined =
@@ -300,7 +300,8 @@ class ClusterGrowthIT {
                                 host.invite(removed.name()),
                                 "--node=" + removed.name(),
                                 "--address=" + removed.host().address(),
-                                "--replace")
+                                "--replace",
+                                "--yes")
                         .requireSuccess();
 
         // then

@@ -298,7 +298,8 @@ class ClusterIT {
         patiently(() -> Files.writeString(file, "no password\n"));
 
         // when
-        InProcess.run("history", "redact", file.toString(), "--at=" + index).requireSuccess();
+        InProcess.run("history", "redact", "--yes", file.toString(), "--at=" + index)
+                .requireSuccess();
         cluster.member(3).start();
 
         // then

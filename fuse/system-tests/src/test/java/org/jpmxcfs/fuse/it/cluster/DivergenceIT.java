@@ -81,7 +81,8 @@ class DivergenceIT {
         long index = first.status().tree().appliedIndex();
         Until.holds("a comparison", () -> first.clusterStatus("--verify").status() == 0);
         patiently(() -> Files.writeString(file, "no password\n"));
-        InProcess.run("history", "redact", file.toString(), "--at=" + index).requireSuccess();
+        InProcess.run("history", "redact", "--yes", file.toString(), "--at=" + index)
+                .requireSuccess();
         for (Member member : cluster.others(late)) {
             awaitRedacted(member);
             member.stop(); // a leader would send the original from its memory

@@ -103,7 +103,8 @@ class WitnessIT {
         witness.runOnData("restore", "/", "--into=" + copy).requireSuccess();
         assertEquals("x", Files.readString(copy.resolve("without-node1")));
         String mount = "--mount=" + witness.path("");
-        CommandRun refused = witness.runOnData("restore", "without-node1", "--at=-1s", mount);
+        CommandRun refused =
+                witness.runOnData("restore", "--yes", "without-node1", "--at=-1s", mount);
         assertTrue(refused.err().contains("has no mount"), refused::toString);
         assertFalse(Files.exists(witness.path("without-node1")));
         Path archive = witness.daemon().beside("node3.tar");

@@ -188,7 +188,7 @@ class CorosyncClusterIT {
                 InProcess.run("history", "--superseded", mine.toString()).requireSuccess().out();
         String line = superseded.lines().filter(l -> l.endsWith("mine")).findFirst().orElseThrow();
         String at = "--at=" + line.strip().split(" ")[0];
-        InProcess.run("restore", mine.toString(), at).requireSuccess();
+        InProcess.run("restore", "--yes", mine.toString(), at).requireSuccess();
         cluster.awaitEqual();
         assertEquals("worth keeping", Files.readString(cluster.node(1).path("mine")));
     }

@@ -187,7 +187,7 @@ class MixedProceduresIT {
         form(2);
 
         // when
-        CommandRun switched = run("cluster", "switch-engine", "netty");
+        CommandRun switched = run("cluster", "switch-engine", "--yes", "netty");
         CommandRun invited = run("cluster", "invite", "node4");
 
         // then

@@ -214,7 +214,7 @@ class SwitchoverIT {
     }
 
     private static void addSecondLink() {
-        List<String> command = new ArrayList<>(List.of("cluster", "set-addresses"));
+        List<String> command = new ArrayList<>(List.of("cluster", "set-addresses", "--yes"));
         for (int i = 1; i <= COUNT; i++) {
             command.add("node" + i + "=," + cluster.lan().host(i).secondAddress());
         }
@@ -474,7 +474,7 @@ class SwitchoverIT {
     }
 
     private static Process startSwitch() throws IOException {
-        return cluster.node(1).daemon().startOnMount("cluster", "switch-engine", "netty");
+        return cluster.node(1).daemon().startOnMount("cluster", "switch-engine", "--yes", "netty");
     }
 
     /** The file was written before the change of the engine, and not since. */
@@ -520,7 +520,8 @@ class SwitchoverIT {
     }
 
     private static CommandRun switchTo(String engine, String... options) {
-        List<String> arguments = new ArrayList<>(List.of("cluster", "switch-engine", engine));
+        List<String> arguments =
+                new ArrayList<>(List.of("cluster", "switch-engine", "--yes", engine));
         arguments.add(cluster.node(1).path("").toString());
         arguments.addAll(List.of(options));
         return InProcess.run(arguments.toArray(String[]::new)).requireSuccess();

@@ -31,7 +31,7 @@ class EmptiedMemberIT {
             assertFalse(ofMember.contains("systemctl start corosync"), ofMember);
 
             // and when it has left, has served alone, and waits for a Corosync cluster
-            type(machines, "put_back && jpmxcfs cluster leave --to-local");
+            type(machines, "put_back && jpmxcfs cluster leave --to-local --yes");
             String ofOther = type(machines, "jpmxcfs mount && jpmxcfs umount && start_emptied");
 
             // then

@@ -149,7 +149,7 @@ class FirstClusterIT {
         type("await_writable '/tmp/my a-mount' && jpmxcfs cluster status"); // the only mount
         String invited = type(find("jpmxcfs cluster invite [^']*", created).replace("NODE", "b"));
         String token = find("\\S{60,}", invited);
-        String joined = type(find("jpmxcfs cluster join [^,]*", invited).replace("TOKEN", token));
+        String joined = type("echo " + token + " | " + find("jpmxcfs cluster join [^,]*", invited));
         String startSecond = find("jpmxcfs mount [^']*", joined);
         type(startSecond);
 

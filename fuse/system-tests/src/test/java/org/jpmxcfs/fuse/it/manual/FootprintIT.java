@@ -79,7 +79,7 @@ class FootprintIT {
 
         startTrial();
         type("await mkdir /mnt/trial/nodes");
-        String refusal = type("! jpmxcfs cluster switch-engine corosync /mnt/trial");
+        String refusal = type("! jpmxcfs cluster switch-engine --yes corosync /mnt/trial");
 
         assertTrue(refusal.contains("does not run on the system's data directory"), refusal);
         assertEquals(List.of(), unexplained(stop().stream(), "any daemon"));

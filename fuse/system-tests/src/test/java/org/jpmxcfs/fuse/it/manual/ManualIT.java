@@ -37,10 +37,12 @@ class ManualIT {
 
     private static final Pattern INVITATION = Pattern.compile("(?m)^\\S{60,}$");
 
+    private static final String JOIN = "jpmxcfs cluster join";
+
     private static final boolean HAS_PEER = System.getenv("JPMXCFS_PEER") != null;
 
     private final ChangeNames names = new ChangeNames();
-    private String token = "TOKEN";
+    private String token = "";
     private boolean isMountForObserver; // see observed-node.sh
     private boolean isOrdinaryUser;
 
@@ -116,7 +118,8 @@ class ManualIT {
             throws IOException {
         String quoted = "'" + example.command().replace("'", "'\\''") + "'";
         machines.type(example.machine(), "before " + quoted).requireSuccess();
-        String command = names.toTyped(example.command()).replaceAll(" TOKEN\\b", " " + token);
+        String command =
+                names.toTyped(example.command()).replace(JOIN, "echo " + token + " | " + JOIN);
         AtomicReference<CommandRun> run = new AtomicReference<>();
         long deadline = System.nanoTime() + SETTLING.toNanos();
         Until.holds(
@@ -129,7 +132,7 @@ class ManualIT {
                 });
         Matcher invitation = INVITATION.matcher(run.get().out());
         if (command.contains("cluster invite") && invitation.find()) {
-            token = Matcher.quoteReplacement(invitation.group());
+            token = invitation.group();
         }
         return run.get();
     }

@@ -119,7 +119,7 @@ class OrdinaryUserIT {
         type("jpmxcfs cluster create home --data-dir=a --address=127.0.0.1");
         type("jpmxcfs mount pve --data-dir=a && await_writable pve");
         type(
-                "jpmxcfs cluster join $(jpmxcfs cluster invite pi --witness)"
+                "jpmxcfs cluster invite pi --witness | jpmxcfs cluster join"
                         + " --data-dir=w --address=127.0.0.1 --port=5420");
         String inSession = "XDG_RUNTIME_DIR=/run/user/4242 ";
 

@@ -39,7 +39,7 @@ final class RestoringEditor extends MountEditor {
     @Override
     public void restore(String path, byte[] text) throws IOException {
         String at = "--at=" + moments.get(path).before;
-        CommandRun run = InProcess.run("restore", daemon.mount(path).toString(), at);
+        CommandRun run = InProcess.run("restore", "--yes", daemon.mount(path).toString(), at);
         if (run.status() != 0) {
             throw new InterruptedIOException(run.toString());
         }

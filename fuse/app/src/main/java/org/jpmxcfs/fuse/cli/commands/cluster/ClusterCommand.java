@@ -61,7 +61,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  node1$ jpmxcfs cluster create home && systemctl start jpmxcfs",
             "  node1$ jpmxcfs cluster invite node2",
-            "  node2$ jpmxcfs cluster join TOKEN && systemctl start jpmxcfs"
+            "  node2$ jpmxcfs cluster join && systemctl start jpmxcfs"
         })
 public final class ClusterCommand extends CommandGroup {
     private static final int FIRST_ID = 1;
@@ -153,7 +153,7 @@ public final class ClusterCommand extends CommandGroup {
             footer = {
                 "  jpmxcfs cluster invite node4 --valid=10m",
                 "  jpmxcfs cluster invite pi --witness",
-                "  jpmxcfs cluster invite node4 | ssh node4 jpmxcfs cluster join --token-file=-"
+                "  jpmxcfs cluster invite node4 | ssh node4 jpmxcfs cluster join --yes"
             })
     static final class Invite extends PrintingCommand {
         private static final Path STANDARD_OUTPUT = Path.of("-");
@@ -229,16 +229,16 @@ public final class ClusterCommand extends CommandGroup {
             }
             // On standard error, because scripts read the token from standard output.
             err.println(
-                    "within %s, run on %s: jpmxcfs cluster join %s"
+                    "within %s, run on %s: jpmxcfs cluster join%s"
                             .formatted(
                                     DurationText.format(valid.toSeconds()),
                                     node,
                                     isPrinted
-                                            ? "TOKEN%s, with the %s above as TOKEN"
+                                            ? "%s, and paste the %s above"
                                                     .formatted(
                                                             options,
                                                             json.isWanted() ? "token" : "line")
-                                            : "--token-file=FILE%s, with a copy of %s"
+                                            : " --token-file=FILE%s, with a copy of %s"
                                                     .formatted(options, file)));
             invitation.warning().ifPresent(err::println);
         }
@@ -285,6 +285,7 @@ public final class ClusterCommand extends CommandGroup {
             footer = "  jpmxcfs cluster remove node4")
     void remove(
             @Parameters(paramLabel = "NODE", description = "Name of the node.") String node,
+            @Mixin YesOption yes,
             @Mixin NodeMountOption mountPoint,
             @Mixin JsonOption json)
             throws IOException {
@@ -299,6 +300,11 @@ public final class ClusterCommand extends CommandGroup {
                         && mount.files().list("nodes").contains(node);
         boolean hasFiles = isSeparated || listed.filter(one -> one.kind() == Kind.NODE).isPresent();
         if (!isSeparated || conf.lists(node)) {
+            Optional<String> refusal = removal.refusal(node);
+            if (refusal.isPresent()) {
+                throw new UserException(refusal.get());
+            }
+            yes.ask(node + " can only return with a new invitation. Remove it from the cluster?");
             removal.remove(node);
         }
         String rest =
@@ -314,7 +320,7 @@ public final class ClusterCommand extends CommandGroup {
                         + " keeps the tree.",
                 "To let a node serve alone permanently, use 'jpmxcfs node separate'.",
                 "First run 'jpmxcfs cluster remove' on another member, then stop the service here."
-                        + " If this node may still be a voter, the command warns, and asks unless a script runs it."
+                        + " If this node may still be a voter, the command warns before it asks."
             },
             footer = "  jpmxcfs cluster leave --to-local")
     void leave(
@@ -337,19 +343,27 @@ public final class ClusterCommand extends CommandGroup {
             throws IOException {
         DataDirectory data = dataDir.directory();
         String nodeName = node.nameIn(data);
+        String question =
+                "%s leaves its cluster%s. Continue?"
+                        .formatted(
+                                nodeName,
+                                purge ? ", and deletes its copy of the other nodes' files" : "");
         new NodeSeparation(Path.of("/"), data, Instant.now(), json.text()::println)
                 .leave(
                         nodeName,
                         purge,
                         warning -> {
-                            err().println("warning: " + warning);
-                            err().flush();
-                            yes.askIfTyped(
-                                    "Continue only if the node was removed, is a copy, or its cluster is given up. Continue?");
+                            if (warning.isPresent()) {
+                                err().println("warning: " + warning.get());
+                                err().println(
+                                                "Continue only if the node was removed, is a copy, or its cluster is given up.");
+                                err().flush();
+                            }
+                            yes.ask(question);
                         });
         json.text()
                 .println(
-                        "%s is a standalone node now; if its cluster still lists it, run 'jpmxcfs cluster remove %1$s' there"
+                        "%s is a standalone node now; if its cluster still lists it, run 'jpmxcfs cluster remove %1$s' there, unless this is a copy"
                                 .formatted(nodeName));
         json.print(new Left(nodeName, purge));
     }

@@ -55,15 +55,16 @@ import picocli.CommandLine.Parameters;
         name = "join",
         description = {
             "Join the cluster that invited this node.",
-            "A new node takes its name from the token.",
+            "It asks for the token that 'jpmxcfs cluster invite' printed, or reads it from standard"
+                    + " input. A new node takes its name from the token.",
             "Stop the service first. The node gets the cluster's tree at its next start, and its guests"
                     + " come along with what they need. If their ids are taken, nothing changes.",
             "A former member of the cluster brings only the guests that were created on it since it left."
         },
         footer = {
-            "  jpmxcfs cluster join TOKEN --address=192.168.1.4",
-            "  jpmxcfs cluster join TOKEN --address=192.168.1.4 --address=10.2.0.4",
-            "  jpmxcfs cluster join TOKEN --renumber=100:103"
+            "  jpmxcfs cluster join --address=192.168.1.4",
+            "  jpmxcfs cluster join --address=192.168.1.4 --address=10.2.0.4",
+            "  jpmxcfs cluster join --renumber=100:103"
         })
 final class ClusterJoinCommand extends PrintingCommand {
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(60);
@@ -73,15 +74,14 @@ final class ClusterJoinCommand extends PrintingCommand {
             paramLabel = "[TOKEN]",
             hideParamSyntax = true,
             arity = "0..*",
-            description = "The line that 'jpmxcfs cluster invite' printed on a member.")
+            description =
+                    "The token, which 'ps' then shows to all users of this machine (default: ask for it).")
     private List<String> token = List.of(); // several words if it was wrapped
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE|-",
-            description =
-                    "Read the token from this file, or from standard input, so that no other user"
-                            + " of this machine sees it.")
+            description = "Read the token from this file (default: standard input).")
     private Path tokenFile;
 
     @Mixin private ListenOptions listen;
@@ -98,7 +98,7 @@ final class ClusterJoinCommand extends PrintingCommand {
             names = "--replace",
             description =
                     "Join without this node's guests, and keep a backup of its configuration. The"
-                            + " guests are listed first, and on a terminal it asks.")
+                            + " guests are listed first, and it asks.")
     private boolean replace;
 
     @Mixin private RenumberOption renumber;
@@ -146,8 +146,8 @@ final class ClusterJoinCommand extends PrintingCommand {
         ClusterCommand.requireNoMember(data);
         List<String> foreign = listen.foreignAmong(listen.addressesOf(nodeName));
         for (String address : foreign) {
-            // A script goes on: it may join behind address translation, or add the address later.
-            yes.askIfTyped(address + " is not an address of this machine. Join with it anyway?");
+            // No refusal: the node may be behind address translation, or get the address later.
+            yes.ask(address + " is not an address of this machine. Join with it anyway?");
         }
         boolean hasTree = Files.exists(data.database());
         if (hasTree && replace) {
@@ -207,20 +207,20 @@ final class ClusterJoinCommand extends PrintingCommand {
     }
 
     private String tokenText() throws IOException {
-        if (token.isEmpty() == (tokenFile == null)) {
-            throw misuse("give either TOKEN or --token-file=FILE");
-        }
-        if (tokenFile == null) {
+        if (!token.isEmpty()) {
+            if (tokenFile != null) {
+                throw misuse("give either TOKEN or --token-file=FILE");
+            }
             return String.join("", token);
         }
-        String read = SavedText.of(tokenFile).strip();
+        Path source = tokenFile == null ? SavedText.STANDARD_INPUT : tokenFile;
+        String read = SavedText.typedOrRead(source, "Token: ").strip();
         if (read.isEmpty()) {
             throw new UserException(
-                    "%s holds no token; create a token file with 'jpmxcfs cluster invite NODE --out=FILE'"
-                            .formatted(
-                                    tokenFile.equals(SavedText.STANDARD_INPUT)
-                                            ? "standard input"
-                                            : tokenFile));
+                    source.equals(SavedText.STANDARD_INPUT)
+                            ? "standard input holds no token; paste or pipe in the line that 'jpmxcfs cluster invite NODE' prints on a member"
+                            : source
+                                    + " holds no token; create a token file with 'jpmxcfs cluster invite NODE --out=FILE'");
         }
         return read;
     }
@@ -321,9 +321,7 @@ final class ClusterJoinCommand extends PrintingCommand {
             out.println("the guests of this node cannot be listed: " + unreadable.getMessage());
         }
         out.flush();
-        if (System.console() != null) {
-            yes.ask("Continue?");
-        }
+        yes.ask("Continue?");
     }
 
     /** A damaged history does not prevent a join, which replaces the history. */

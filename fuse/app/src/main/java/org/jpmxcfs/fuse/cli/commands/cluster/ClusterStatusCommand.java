@@ -75,7 +75,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
     private static void requireCluster(LiveMount mount) throws UserException {
         if (mount.status().order().inCluster().isEmpty()) {
             throw new UserException(
-                    "%s: this node is not in a cluster; create a cluster with 'jpmxcfs cluster create NAME', or join one with 'jpmxcfs cluster join TOKEN'"
+                    "%s: this node is not in a cluster; create a cluster with 'jpmxcfs cluster create NAME', or join one with 'jpmxcfs cluster join'"
                             .formatted(mount.point()));
         }
     }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.TreeMountOption;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cluster.membership.AddressChange;
 import org.jpmxcfs.fuse.cluster.membership.NewAddresses;
@@ -52,6 +53,7 @@ final class SetAddressesCommand extends PrintingCommand {
     private boolean isForced;
 
     @Mixin private TreeMountOption mountOption;
+    @Mixin private YesOption yes;
     @Mixin private JsonOption json;
 
     /** The links of each member afterwards, as {@code cluster status} has them. */
@@ -64,6 +66,9 @@ final class SetAddressesCommand extends PrintingCommand {
                 mount.status().order().members().stream()
                         .noneMatch(member -> member.self() && member.kind() != null);
         Optional<SharedFiles> files = hasMount ? Optional.of(mount.files()) : Optional.empty();
+        yes.ask(
+                "Change the addresses of %s on all nodes?"
+                        .formatted(String.join(", ", addresses.keySet())));
         AskedDaemon daemon = new AskedDaemon(mount);
         new AddressChange(daemon, files, REACHED_WITHIN, this::notice)
                 .carryOut(new NewAddresses(addresses), isForced);

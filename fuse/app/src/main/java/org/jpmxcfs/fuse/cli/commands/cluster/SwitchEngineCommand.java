@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -20,6 +21,7 @@ import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeMountOption;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
@@ -104,6 +106,7 @@ final class SwitchEngineCommand extends PrintingCommand {
                             + " plan.")
     private boolean dryRun;
 
+    @Mixin private YesOption yes;
     @Mixin private JsonOption json;
 
     private List<Node> shown; // null before the first plan
@@ -119,6 +122,9 @@ final class SwitchEngineCommand extends PrintingCommand {
         }
         MembershipFile membership = new MembershipFile(mount.files());
         Map<String, String> others = removedFirst(mount, membership.read());
+        if (!dryRun) {
+            confirm(others.keySet());
+        }
         Plan plan;
         try (Interruption interruption = new Interruption()) {
             plan = decide(mount, interruption, dryRun || !others.isEmpty());
@@ -145,6 +151,17 @@ final class SwitchEngineCommand extends PrintingCommand {
                             : "nothing was changed" + (plan.ready ? ": dry run" : ""));
         }
         exitStatus = plan.ready ? 0 : 1;
+    }
+
+    /** Asks before the nodes are checked, because their answers are valid only for a moment. */
+    private void confirm(Set<String> removed) throws UserException {
+        String removal =
+                removed.isEmpty()
+                        ? ""
+                        : "This removes %s from the cluster. "
+                                .formatted(String.join(", ", removed));
+        err.flush();
+        yes.ask(removal + "Switch all nodes to " + target.title() + "?");
     }
 
     /** Asks all nodes, shows the plan, and lets the cluster decide if it can. */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class OwnEngineWatch {
     private static final Logger LOG = LoggerFactory.getLogger(OwnEngineWatch.class);
     private static final String MISSED =
-            "the other nodes have switched to Raft, but this node's data predates the switch: first save the changes that only this node has ('jpmxcfs history' lists its changes); then let it join again, with 'jpmxcfs cluster remove NODE' and 'jpmxcfs cluster invite NODE' on another node, and 'jpmxcfs cluster join --replace TOKEN' here";
+            "the other nodes have switched to Raft, but this node's data predates the switch: first save the changes that only this node has ('jpmxcfs history' lists its changes); then let it join again, with 'jpmxcfs cluster remove NODE' and 'jpmxcfs cluster invite NODE' on another node, and 'jpmxcfs cluster join --replace' here";
     private static final String UNKNOWN =
             "the cluster may have switched to Raft while this node was offline: this node is read-only for up to 30 s, or until jpmxcfs or pmxcfs runs on %s";
 
