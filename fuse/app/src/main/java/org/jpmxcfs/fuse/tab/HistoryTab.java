@@ -41,6 +41,7 @@ import org.jpmxcfs.fuse.status.AuthorStatus;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -370,7 +371,9 @@ public record HistoryTab(
         String command =
                 "jpmxcfs undo "
                         + label
-                        + only.stream().map(" --setting="::concat).collect(Collectors.joining());
+                        + only.stream()
+                                .map(name -> " --setting=" + ShellWord.of(name))
+                                .collect(Collectors.joining());
         // A finding may name guests and storages that the user may not see.
         if (!plan.findings().isEmpty()) {
             throw new RefusedException(

@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.proxmox.OwnPortRule;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -294,7 +295,7 @@ record FileUndo(
                 .map(
                         path ->
                                 "'jpmxcfs show %s --at=%d' prints the earlier version"
-                                        .formatted(Printable.path(path), file.indexBefore()))
+                                        .formatted(ShellWord.ofTree(path), file.indexBefore()))
                 .orElse("");
     }
 

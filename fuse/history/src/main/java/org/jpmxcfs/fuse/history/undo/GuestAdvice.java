@@ -26,6 +26,7 @@ import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.StorageTypes;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.materializer.views.GuestType;
 
@@ -56,13 +57,8 @@ final class GuestAdvice {
                     path().node(),
                     "%s %s %d".formatted(path().type().command(), verb, path().id())
                             + arguments.stream()
-                                    .map(word -> " " + escaped(word))
+                                    .map(word -> " " + ShellWord.of(word))
                                     .collect(Collectors.joining()));
-        }
-
-        /** Without quotes, because the message puts the command between them. */
-        private static String escaped(String word) {
-            return word.replaceAll("[^\\w@+=:,./-]", "\\\\$0");
         }
     }
 

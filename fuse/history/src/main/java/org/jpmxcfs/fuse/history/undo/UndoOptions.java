@@ -3,8 +3,8 @@ package org.jpmxcfs.fuse.history.undo;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.log.util.ShellWord;
 
 /**
  * How an undo is planned.
@@ -38,8 +38,8 @@ public record UndoOptions(
     /** The command that undoes a change with these options, in quotes. */
     String commandFor(ChangeHead change, Optional<String> path) {
         StringBuilder command = new StringBuilder("'jpmxcfs undo ").append(change.label());
-        path.ifPresent(named -> command.append(' ').append(Printable.path(named)));
-        settings.forEach(name -> command.append(" --setting=").append(Printable.line(name)));
+        path.ifPresent(named -> command.append(' ').append(ShellWord.ofTree(named)));
+        settings.forEach(name -> command.append(" --setting=").append(ShellWord.of(name)));
         return command + (cascades ? " --cascade" : "") + (isForced ? " --force" : "") + "'";
     }
 

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -86,7 +87,7 @@ public final class UndoPlanner {
             throw new RefusedException(
                     "%s has no change %d".formatted(Printable.path(subject.path()), number),
                     "'jpmxcfs history %s' lists its changes"
-                            .formatted(Printable.path(subject.path())));
+                            .formatted(ShellWord.ofTree(subject.path())));
         }
         return subject instanceof Subject.OfGuest
                 ? plan(whole.orElseThrow(), Optional.empty())

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -56,6 +57,6 @@ public interface GuestHistory {
         return new RefusedException(
                 "%s is now a different guest with the same id".formatted(ObjectFile.keyOf(present)),
                 "'jpmxcfs restore %s --at=%d --into=guest-%d' saves the old configuration elsewhere"
-                        .formatted(past, index, past.id()));
+                        .formatted(ShellWord.ofTree(past.toString()), index, past.id()));
     }
 }

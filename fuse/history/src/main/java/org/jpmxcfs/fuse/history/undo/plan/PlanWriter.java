@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
@@ -457,7 +458,7 @@ final class PlanWriter {
     private static String whereToLook(Action action) {
         GuestPath guest = GuestPath.parse(action.path());
         return guest == null
-                ? "see 'jpmxcfs history %s'".formatted(Printable.path(action.path()))
+                ? "see 'jpmxcfs history %s'".formatted(ShellWord.ofTree(action.path()))
                 : "see '%s pending %d'".formatted(guest.type().command(), guest.id());
     }
 }

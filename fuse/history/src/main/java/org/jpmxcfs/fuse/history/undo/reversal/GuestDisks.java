@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -289,7 +290,7 @@ final class GuestDisks {
                     disk,
                     "may have been destroyed or given to another guest",
                     "if 'pvesm list %s' on %s lists the volume, attach it in Proxmox"
-                            .formatted(disk.storage(), guest.node()));
+                            .formatted(ShellWord.of(disk.storage()), guest.node()));
         }
         return Optional.empty();
     }
