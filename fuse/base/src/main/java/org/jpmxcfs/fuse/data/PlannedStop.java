@@ -7,6 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.util.FileTree;
 
 /**
@@ -17,10 +20,27 @@ public final class PlannedStop {
     /** The reason in the transfers that end such a gap. It is stored, so it must not change. */
     public static final String REASON = "changed during a reboot or restart";
 
+    private static final int SIGNS_MAX = 5;
+
     /** As long as the observer's unit allows for a start. */
     private static final Duration UNOBSERVED_MAX = Duration.ofMinutes(5);
 
     private PlannedStop() {}
+
+    /**
+     * The reason for such a gap. With a sign of a change that was taken back, it does not begin
+     * with {@link #REASON}, and so the gap is an ordinary one.
+     */
+    public static String reasonWith(List<String> signs) {
+        if (signs.isEmpty()) {
+            return REASON;
+        }
+        String text =
+                "changed and taken back during a reboot or restart: "
+                        + signs.stream().limit(SIGNS_MAX).collect(Collectors.joining(", "))
+                        + (signs.size() > SIGNS_MAX ? ", ..." : "");
+        return text.substring(0, Math.min(text.length(), Limits.LOG_TEXT_BYTES_MAX));
+    }
 
     /** Leaves the note. If a power failure loses it, the next gap is an ordinary one. */
     public static void note(DataDirectory data, Instant now) throws IOException {

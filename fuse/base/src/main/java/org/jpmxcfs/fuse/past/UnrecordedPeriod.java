@@ -182,10 +182,14 @@ public record UnrecordedPeriod(
         if (BackgroundPaths.isGenerated(path)) {
             return !Objects.equals(before.generated.get(path), after.generated.get(path));
         }
+        return hasSettings(path) && (before.files.contains(path) || after.files.contains(path));
+    }
+
+    /** Whether each write of a file at this path may have changed a setting. */
+    public static boolean hasSettings(String path) {
         return !BackgroundPaths.isAny(path)
                 && !BackgroundPaths.isState(path)
-                && !AtomicWrites.isTemporary(path)
-                && (before.files.contains(path) || after.files.contains(path));
+                && !AtomicWrites.isTemporary(path);
     }
 
     /** The paths of all files of a tree, and the contents of those that Proxmox generates. */

@@ -38,6 +38,7 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.LiveDatabase;
@@ -261,6 +262,55 @@ class ObservedNodeTest {
         assertEquals(
                 2, steps.lines().filter(line -> line.contains(PlannedStop.REASON)).count(), steps);
         assertTrue(steps.contains("several changes at once"), steps);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "boot, changed during a reboot or restart)",
+        "key, taken back during a reboot or restart: priv/authorized_keys)",
+        "key in place, taken back during a reboot or restart: priv/authorized_keys)",
+        "guest, taken back during a reboot or restart: nodes/100.conf)",
+        "logged guest, taken back during a reboot or restart: qmdestroy 100)"
+    })
+    void shouldFindWhatWasTakenBackDuringAPlannedStop(String missed, String reason)
+            throws Exception {
+        // given
+        byte[] keys = Names.toBytes("ssh-ed25519 AAAA root\n");
+        long priv = peer.makeDirectory(0, "priv");
+        long file = replaceKeys(priv, 0, keys);
+        awaitEquality();
+        observer.close();
+        PlannedStop.note(node.data(), Instant.now());
+        switch (missed) {
+            case "key" -> file = replaceKeys(priv, file, Names.toBytes("ssh-ed25519 BBBB eve\n"));
+            case "key in place" -> peer.write(file, priv, "authorized_keys", keys);
+            case "guest" -> peer.delete(peer.create(peer.makeDirectory(0, "nodes"), "100.conf"));
+            case "logged guest" -> {
+                peer.jump(peer.version() + 5, 0);
+                Files.writeString(
+                        mount.resolve(".clusterlog"),
+                        "{\"uid\": 1, \"time\": 4000000000, \"pri\": 6, \"tag\": \"pvedaemon\","
+                                + " \"pid\": 7, \"node\": \"node2\", \"user\": \"eve@pve\", \"msg\":"
+                                + " \"starting task UPID:node2:00000008:1:1:qmdestroy:100:eve@pve:\"}");
+            }
+            default -> {}
+        }
+        replaceKeys(priv, file, keys); // as each boot does
+
+        // when
+        begin();
+
+        // then
+        String steps = history("--steps", "--all");
+        assertTrue(steps.contains(reason), steps);
+    }
+
+    private long replaceKeys(long priv, long replaced, byte[] content) throws Exception {
+        String temporary = "authorized_keys.tmp.7";
+        long file = peer.create(priv, temporary);
+        peer.write(file, priv, temporary, content);
+        peer.rename(file, priv, "authorized_keys", content, replaced);
+        return file;
     }
 
     /** The observer sees the new log before, during or after the merge that is its first write. */

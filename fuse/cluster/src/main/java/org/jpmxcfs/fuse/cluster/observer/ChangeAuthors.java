@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.cluster.observer;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -146,6 +147,11 @@ final class ChangeAuthors implements AutoCloseable {
             ownId = change.node;
             requests.observed(writer, change.mutation, change.path, change.seconds);
         }
+    }
+
+    /** The logged tasks of any node that began to destroy a guest after a time in seconds. */
+    List<String> destructionsAfter(long seconds) {
+        return LoggedUsers.destructionsAfter(log.asOf(System.nanoTime()), seconds);
     }
 
     /** The id of this node in the last change by one of its workers. */

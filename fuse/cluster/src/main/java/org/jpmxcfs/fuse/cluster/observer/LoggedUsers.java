@@ -51,6 +51,20 @@ final class LoggedUsers {
         this.seconds = seconds;
     }
 
+    /** The tasks that began to destroy a guest after a time, such as {@code qmdestroy 100}. */
+    static List<String> destructionsAfter(List<LogLine> log, long seconds) {
+        List<String> tasks = new ArrayList<>();
+        for (LogLine line : log) {
+            if (line.timeSeconds() > seconds
+                    && LoggedAction.of(line).orElse(null) instanceof LoggedAction.Task task
+                    && task.isStart()
+                    && DESTROYING.contains(task.type())) {
+                tasks.add(task.upid().request());
+            }
+        }
+        return tasks;
+    }
+
     /** The task that a process was at that time. */
     Optional<Author> ofTask(int pid) {
         return only(running(task -> task.upid.pid() == pid));

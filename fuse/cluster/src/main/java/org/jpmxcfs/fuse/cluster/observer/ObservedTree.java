@@ -73,7 +73,7 @@ final class ObservedTree implements AutoCloseable {
     private final Deque<Pending> ahead = new ArrayDeque<>(); // read before they could be applied
     private String gap; // why the tree may differ from the database; null while it does not
 
-    private boolean isResuming; // no ordinary change has followed a planned stop yet
+    private MissedWrites missed; // null unless no ordinary change has followed a planned stop yet
 
     private record Pending(Commit commit, Arrival arrival) {}
 
@@ -160,12 +160,12 @@ final class ObservedTree implements AutoCloseable {
         gap = unlessResuming(MERGE); // unless this one is applied
         if (apply(ahead.remove())) {
             gap = null;
-            isResuming = false;
+            missed = null;
         }
     }
 
     private String unlessResuming(String reason) {
-        return isResuming ? PlannedStop.REASON : reason;
+        return missed != null ? PlannedStop.REASON : reason;
     }
 
     /**
@@ -173,7 +173,7 @@ final class ObservedTree implements AutoCloseable {
      */
     synchronized void resumeAfterPlannedStop() {
         gap = PlannedStop.REASON;
-        isResuming = true;
+        missed = new MissedWrites();
     }
 
     /** Changes from here on may not be seen. */
@@ -209,6 +209,9 @@ final class ObservedTree implements AutoCloseable {
         if (commit == null) {
             drainedNanos = nanos;
             return false;
+        }
+        if (missed != null) {
+            missed.add(commit, tree());
         }
         return ahead.add(new Pending(commit, new Arrival(drainedNanos, System.nanoTime())));
     }
@@ -256,12 +259,28 @@ final class ObservedTree implements AutoCloseable {
             }
             // A merge that has come just before the copy explains the difference.
             String cause = Objects.requireNonNullElse(gap, reason);
+            if (missed != null && cause.equals(PlannedStop.REASON)) {
+                cause = PlannedStop.reasonWith(signsOfHiddenChanges(wanted));
+            }
             takeOverClaimed(wanted, cause);
             DatabaseImport rest = new DatabaseImport(journal, materializer, clock);
             if (!rest.importTree(wanted, 0, cause).difference().isEmpty()) {
                 ledger.treeReplaced();
             }
         }
+    }
+
+    /** The files, programs or tasks that reveal a change in a gap whose trees show none. */
+    private List<String> signsOfHiddenChanges(Tree wanted) throws IOException {
+        if (wanted.version() == tree().version() || MissedWrites.areShownBy(tree(), wanted)) {
+            return List.of();
+        }
+        List<String> signs = new ArrayList<>(missed.pathsBetween(tree(), wanted));
+        if (signs.isEmpty() && !missed.isCompleteFor(wanted)) {
+            signs.addAll(exchange.editorsBetween(tree(), wanted, this::readAhead));
+            signs.addAll(authors.destructionsAfter(tree().root().mtime()));
+        }
+        return signs.stream().distinct().toList();
     }
 
     /** Takes over the files whose authors are known. The last transfer has all that is left. */

@@ -219,8 +219,8 @@ public final class ClusterStory implements AutoCloseable {
     }
 
     /** The same as an observer does it after a reboot. */
-    public ClusterStory takeOverAfterReboot() throws IOException {
-        return takeOver(Transfer.Source.DATABASE, 0, PlannedStop.REASON);
+    public ClusterStory takeOverAfterReboot(String... signs) throws IOException {
+        return takeOver(Transfer.Source.DATABASE, 0, PlannedStop.reasonWith(List.of(signs)));
     }
 
     private ClusterStory takeOver(Transfer.Source source, int sender, String reason)

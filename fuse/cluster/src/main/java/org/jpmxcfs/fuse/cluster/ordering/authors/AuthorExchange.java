@@ -16,7 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.status.AuthorStatus;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -252,6 +254,36 @@ public final class AuthorExchange implements AutoCloseable {
         if (gap.isEmpty()) {
             return List.of();
         }
+        awaitReports(() -> gap.isExplainedBy(ledger.reports()), meanwhile);
+        return gap.parts(ledger.reports());
+    }
+
+    /**
+     * The tasks and programs that the other nodes have claimed a step for between two trees,
+     * without the services of Proxmox, which save files at each boot. It waits as {@link #explain}
+     * does.
+     */
+    public List<String> editorsBetween(Tree present, Tree wanted, Activity meanwhile)
+            throws IOException {
+        if (store == null || nodes.others().isEmpty()) {
+            return List.of();
+        }
+        awaitReports(() -> !editorsBetween(present, wanted).isEmpty(), meanwhile);
+        return editorsBetween(present, wanted);
+    }
+
+    private List<String> editorsBetween(Tree present, Tree wanted) {
+        return ledger.reports().values().stream()
+                .flatMap(report -> report.claims().stream())
+                .filter(it -> present.version() < it.version() && it.version() <= wanted.version())
+                .map(Claim::by)
+                .filter(by -> by.isTask() || !Programs.isAnyOfProxmox(by))
+                .map(by -> by.isTask() ? "a task" : "a save by " + by.program())
+                .distinct()
+                .toList();
+    }
+
+    private void awaitReports(BooleanSupplier areEnough, Activity meanwhile) throws IOException {
         long lastRound = roundCount.get() + SETTLING_ROUNDS;
         Polling.await(
                 EXPLAINED_WITHIN,
@@ -260,9 +292,8 @@ public final class AuthorExchange implements AutoCloseable {
                     meanwhile.run();
                     return roundCount.get() >= lastRound
                             || !task.trouble().isEmpty()
-                            || gap.isExplainedBy(ledger.reports());
+                            || areEnough.getAsBoolean();
                 });
-        return gap.parts(ledger.reports());
     }
 
     /** Waits up to 3 s for the authors of the last steps, which the next process cannot name. */

@@ -284,6 +284,23 @@ class ClaimLedgerTest {
     }
 
     @Test
+    void shouldNameTheEditorsBetweenTwoTreesWithoutTheServicesOfProxmox() throws Exception {
+        three.isConnected = false;
+        one.save(new Author(0, Author.NO_LOGIN, 7, "pvecm"), "pve-www.key", "a");
+        one.save(new Author(0, 0, 8, "sed"), "pve-www.key", "a");
+        StatusEntries entries = new StatusEntries("node3", () -> 0);
+        entries.receive("node1", AuthorReport.KEY, one.report().encode());
+
+        try (AuthorExchange exchange = new AuthorExchange(three.ledger, late -> {})) {
+            exchange.start(new ReportStore.OfDaemon(entries));
+
+            assertEquals(
+                    List.of("a save by sed"),
+                    exchange.editorsBetween(three.tree(), one.tree(), () -> {}));
+        }
+    }
+
+    @Test
     void shouldReadOnlyTheReportThatHasChanged() throws Exception {
         StatusEntries entries = new StatusEntries("node3", () -> 0);
         try (AuthorExchange exchange = new AuthorExchange(three.ledger, late -> {})) {
