@@ -61,6 +61,8 @@
     datacenter: ["server", "options"],
     user: ["user", "users"],
     token: ["user-o", "apitokens"],
+    "web-token": ["key"],
+    invitation: ["key"],
     group: ["users", "groups"],
     pool: ["tags", "pools"],
     role: ["male", "roles"],
@@ -105,7 +107,7 @@
     ["Mappings", "pci-mapping,usb-mapping,dir-mapping"],
     ["Notifications, Metrics", "notification,metric-server"],
     ["Options", "datacenter,node", "node"],
-    ["Keys, Other Files", "file", "node"],
+    ["Keys, Other Files", "file,web-token,invitation", "node"],
   ];
 
   // Backgrounds are translucent and colours of medium brightness, so that they suit the light and the dark theme.

@@ -1,6 +1,7 @@
 package org.jpmxcfs.materializer.history;
 
 import java.util.regex.Pattern;
+import org.jpmxcfs.log.model.CredentialFile;
 
 /**
  * Paths of the tree that hold no configuration: the known state of Proxmox, and what editors leave
@@ -42,9 +43,14 @@ public final class BackgroundPaths {
         return EPHEMERAL.matcher(AtomicWrites.targetOf(path)).matches();
     }
 
-    /** Whether services write a file by themselves: a lock, a state, or a key that they renew. */
+    /**
+     * Whether services write a file by themselves: a lock, a state, or a key that they renew. A
+     * {@linkplain CredentialFile credential} is issued by a person.
+     */
     public static boolean isOfServices(String path) {
-        return isEphemeral(path) || OF_SERVICES.matcher(AtomicWrites.targetOf(path)).matches();
+        String target = AtomicWrites.targetOf(path);
+        return isEphemeral(path)
+                || (OF_SERVICES.matcher(target).matches() && CredentialFile.at(target).isEmpty());
     }
 
     /** Whether a file is a key or a certificate that Proxmox generates and renews. */

@@ -135,6 +135,8 @@ final class InterfaceWords {
             case DATACENTER -> "Datacenter Options";
             case PERMISSION -> "Permission on";
             case TOKEN -> "API Token";
+            case WEB_TOKEN -> "Token of jpmxcfs";
+            case INVITATION -> "Invitation of";
             case REPLICATION -> "Replication Job";
             case HA_RESOURCE -> "HA Resource";
             case HA_GROUP -> "HA Group";

@@ -51,6 +51,7 @@ final class ObjectPrivileges {
                     user.auditsDatacenter();
             case USER -> mayReadUser(name);
             case TOKEN -> mayReadUser(name.substring(0, Math.max(0, name.lastIndexOf('!'))));
+            case WEB_TOKEN, INVITATION -> user.auditsDatacenter() && user.readsLog();
             case GROUP ->
                     user.hasAny(GROUPS, SYS_AUDIT, GROUP_ALLOCATE)
                             || user.hasAny(

@@ -43,6 +43,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
@@ -473,8 +474,9 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         if (!whole.name().isEmpty()) {
             throw misuse("--fast-export writes the whole tree: leave out PATH");
         }
-        Predicate<String> left =
-                excluded().or(changes.isAll() ? any -> false : BackgroundPaths::isAny);
+        Predicate<String> isNoConfiguration =
+                file -> BackgroundPaths.isAny(file) || CredentialFile.at(file).isPresent();
+        Predicate<String> left = excluded().or(changes.isAll() ? any -> false : isNoConfiguration);
         ExportScope scope = new ExportScope(left, withPrivate, List.of());
         OptionalLong reached = since == null ? OptionalLong.empty() : since.asIndex();
         FastExport.Exported exported;

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
@@ -27,7 +28,7 @@ public record Invitations(SharedFiles files, InstantSource clock) {
     /** Length of a secret: beyond any guessing. */
     public static final int SECRET_BYTES = 24;
 
-    public static final String DIRECTORY = TreePaths.OWN + "/invitations";
+    public static final String DIRECTORY = CredentialFile.INVITATION.directory();
 
     /** As it is stored: hexadecimal, ISO 8601, and null for a node with a mount. */
     private record Open(String secretSha256, String expires, Kind kind) {}

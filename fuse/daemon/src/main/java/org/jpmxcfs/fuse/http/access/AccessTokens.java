@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -26,7 +26,7 @@ import org.jpmxcfs.log.util.UserException;
 public record AccessTokens(SharedFiles files, InstantSource clock) {
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,40}");
 
-    private static final String DIRECTORY = TreePaths.OWN + "/tokens";
+    private static final String DIRECTORY = CredentialFile.WEB_TOKEN.directory();
     private static final int TOKENS_MAX = 1_000;
 
     /**

@@ -200,6 +200,7 @@ final class ChangeEvents {
 
     private boolean isSecret(ChangedObject object) {
         return TreePaths.isPrivate(object.file().path())
+                && !object.key().kind().isCredential() // it belongs to no other object
                 && !object.isRoutine()
                 && change.head().takeover().isEmpty();
     }

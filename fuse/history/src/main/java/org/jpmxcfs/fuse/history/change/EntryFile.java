@@ -155,6 +155,17 @@ public enum EntryFile {
                 });
     }
 
+    public boolean hasSecrets() {
+        return this != MEMBERS;
+    }
+
+    /** What an entry with a secret is to its object, such as {@code password}. */
+    public String nounOf(String entry) {
+        return eventOf(entry, Effect.ADDED) instanceof Event.SecretChanged secret
+                ? secret.noun() + secret.key().map(key -> " " + key).orElse("")
+                : "password";
+    }
+
     Event eventOf(String entry, Effect effect) {
         return switch (this) {
             case PASSWORDS -> new Event.PasswordChanged(effect);

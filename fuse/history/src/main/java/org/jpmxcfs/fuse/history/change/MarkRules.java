@@ -111,9 +111,14 @@ public final class MarkRules {
         return marks;
     }
 
-    /** What a node finds when its history begins was not granted at that time. */
+    /**
+     * What a node finds when its history begins was not granted at that time. A credential has a
+     * file of its own, which is new also after a later gap.
+     */
     private boolean isFirstState(ChangedObject object) {
-        return change.head().takeover().isPresent() && object.file().pathBefore().isEmpty();
+        return change.head().takeover().isPresent()
+                && object.file().pathBefore().isEmpty()
+                && !object.key().kind().isCredential();
     }
 
     /** The NoAccess or the firewall of a destroyed guest goes with it, and exposes nothing. */
@@ -151,10 +156,18 @@ public final class MarkRules {
                 marks.add(ChangeMark.GRANT);
             }
         }
-        if (isUnrestrictedToken(object)) {
+        if (isUnrestrictedToken(object) || issuesFullAccess(object)) {
             marks.add(ChangeMark.GRANT);
         }
         return marks;
+    }
+
+    /** Whether a credential is new or replaced, and is not known to be read-only. */
+    private static boolean issuesFullAccess(ChangedObject object) {
+        Optional<String> readOnly = Optional.of(Credentials.READ_ONLY);
+        return object.key().kind().isCredential()
+                && object.effect() != Effect.REMOVED
+                && settings(object).noneMatch(it -> it.after().equals(readOnly));
     }
 
     /** Whether a user is enabled, or the expiry of a user or token is lifted or no longer past. */
@@ -286,6 +299,9 @@ public final class MarkRules {
     private boolean changesSecret(ChangedObject object) {
         ObjectKey key = object.key();
         ObjectKind kind = key.kind();
+        if (kind.isCredential()) {
+            return true;
+        }
         boolean isLogin = kind == ObjectKind.USER || kind == ObjectKind.TOKEN;
         if (!isLogin && (created.contains(key) || removed.contains(key))) {
             return false;

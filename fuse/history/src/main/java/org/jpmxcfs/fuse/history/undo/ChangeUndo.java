@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.undo.Verdict.Treatment;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.undo.plan.RevokedSecrets;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
@@ -28,6 +29,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
@@ -118,6 +120,9 @@ final class ChangeUndo {
     }
 
     private boolean isState(ChangedFile file) throws IOException {
+        if (revokedBy(file).isPresent()) {
+            return true;
+        }
         if (BackgroundPaths.isGenerated(file.path())) {
             // A mistake with a key can be undone, and a renewal cannot.
             return change.head().madeBy() != ChangeOrigin.OTHER;
@@ -129,14 +134,27 @@ final class ChangeUndo {
                         && context.states.isState(file.path(), file.indexBefore()));
     }
 
+    /** The path of the credential that a change has removed or replaced. It stays as state does. */
+    private static Optional<String> revokedBy(ChangedFile file) {
+        return file.pathBefore()
+                .filter(path -> CredentialFile.at(path).isPresent() && !file.objects().isEmpty());
+    }
+
     private void lookUp(ChangedObject object) {
-        boolean isNamed = named.equals(Optional.of(object.file().path()));
-        UndoTable table =
-                new UndoTable(change.head(), object, isNamed, states.contains(object.file()));
+        ChangedFile file = object.file();
+        Optional<String> revoked = revokedBy(file).filter(path -> states.contains(file));
+        if (revoked.isPresent()) {
+            RefusedException why = RevokedSecrets.refusal(revoked.get(), file.indexBefore());
+            Verdict left = new Verdict(Treatment.LEFT, why.reason(), why.remedy());
+            entries.add(new Entry(object, new Event.FileChanged(file.effect()), left));
+            return;
+        }
+        boolean isNamed = named.equals(Optional.of(file.path()));
+        UndoTable table = new UndoTable(change.head(), object, isNamed, states.contains(file));
         // State is left as a whole file, also if it has objects.
         List<Event> events =
                 table.isState() && object.key().kind().isUnknown()
-                        ? List.of(new Event.FileChanged(object.file().effect()))
+                        ? List.of(new Event.FileChanged(file.effect()))
                         : object.events();
         events.forEach(event -> entries.add(new Entry(object, event, event.accept(table))));
         object.dependents().forEach(this::lookUp);
@@ -151,7 +169,7 @@ final class ChangeUndo {
     List<String> statesLeft() {
         return entries.stream()
                 .filter(entry -> entry.is(Treatment.LEFT) && states.contains(entry.object.file()))
-                .map(entry -> entry.verdict.text())
+                .map(entry -> entry.verdict.refusal().getMessage())
                 .distinct()
                 .toList();
     }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.view.GroupingRule.Contact;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -117,6 +118,7 @@ final class ChangeGrouping {
         }
         return open.values().stream()
                 .filter(change -> ProcessId.of(change).equals(process))
+                .filter(change -> !areCredentials(change.paths.keySet()))
                 .reduce((older, newer) -> newer)
                 .orElse(null);
     }
@@ -126,13 +128,9 @@ final class ChangeGrouping {
         open.remove(change.id);
         open.put(change.id, change);
         paths.forEach(path -> byPath.put(path, change));
-        byProcess.put(ProcessId.of(change), change);
-        if (!change.by.apiRequest().isEmpty()) {
-            byTask.put(
-                    new Task(change.origin, change.by.apiUser(), change.by.apiRequest()), change);
-        }
-        if (change.saver != 0) {
-            bySaver.put(new Saver(change.origin, change.saver), change);
+        // A credential must not displace the change that its writer continues afterwards.
+        if (!areCredentials(change.paths.keySet())) {
+            noteWriter(change);
         }
         if (open.size() > OPEN_MAX) {
             OpenChange oldest = open.values().iterator().next();
@@ -147,6 +145,22 @@ final class ChangeGrouping {
         }
     }
 
+    private void noteWriter(OpenChange change) {
+        byProcess.put(ProcessId.of(change), change);
+        if (!change.by.apiRequest().isEmpty()) {
+            byTask.put(
+                    new Task(change.origin, change.by.apiUser(), change.by.apiRequest()), change);
+        }
+        if (change.saver != 0) {
+            bySaver.put(new Saver(change.origin, change.saver), change);
+        }
+    }
+
+    private static boolean areCredentials(Collection<String> paths) {
+        return !paths.isEmpty()
+                && paths.stream().allMatch(path -> CredentialFile.at(path).isPresent());
+    }
+
     Optional<OpenChange> find(long id) {
         return Optional.ofNullable(open.get(id));
     }
@@ -158,6 +172,10 @@ final class ChangeGrouping {
         if (!change.mayContinueGuestsAt(
                 files.stream().map(FileStep::path).collect(Collectors.toSet()))) {
             contacts.add(Contact.INTERLEAVED);
+        }
+        if (areCredentials(change.paths.keySet())
+                != areCredentials(files.stream().map(FileStep::path).toList())) {
+            contacts.add(Contact.CREDENTIAL_AND_OTHER);
         }
         files.forEach(file -> contacts.addAll(contacts(change, file)));
         if (files.stream().anyMatch(file -> beginsNextSave(change, step, file))) {

@@ -184,9 +184,7 @@ final class ChangeSearch {
                     String path = row.text("path");
                     boolean isSearchable =
                             ObjectFile.hasObjects(path)
-                                    || EntryFile.at(path)
-                                            .filter(it -> it != EntryFile.MEMBERS)
-                                            .isPresent();
+                                    || EntryFile.at(path).filter(EntryFile::hasSecrets).isPresent();
                     boolean isOfSubject =
                             directory.isEmpty()
                                     || path.startsWith(directory + "/")

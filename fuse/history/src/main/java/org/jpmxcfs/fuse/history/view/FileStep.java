@@ -2,6 +2,8 @@ package org.jpmxcfs.fuse.history.view;
 
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Credentials;
 import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
@@ -27,7 +29,7 @@ record FileStep(
      *
      * @param file empty if it has no objects, or cannot be read
      * @param objects those of that file. An {@link EntryFile} is one object of the kind {@code
-     *     FILE}, with a setting for each entry.
+     *     FILE}, with a setting for each entry. A credential is an object without such a file.
      * @param sorted the {@linkplain EntryFile#sorted sorted} content of such a file
      */
     record Version(
@@ -40,6 +42,12 @@ record FileStep(
         }
 
         static Version read(String path, PathState state, Optional<byte[]> content) {
+            Optional<ObjectKey> credential = credentialAt(path);
+            if (credential.isPresent()) {
+                Map<ObjectKey, ConfigObject> objects =
+                        Credentials.objectsIn(credential.get(), content.orElse(new byte[0]));
+                return new Version(state, Optional.empty(), Optional.of(objects), Optional.empty());
+            }
             Optional<EntryFile> form = EntryFile.at(path);
             if (form.isEmpty()) {
                 Optional<ObjectFile> file = ObjectFile.read(path, content);
@@ -62,7 +70,14 @@ record FileStep(
 
     /** Whether the view reads the content of a file. */
     static boolean isRead(String path) {
-        return ObjectFile.mayHaveObjects(path) || EntryFile.at(path).isPresent();
+        return ObjectFile.mayHaveObjects(path)
+                || EntryFile.at(path).isPresent()
+                || credentialAt(path).isPresent();
+    }
+
+    /** A temporary file or an editor's copy beside a credential is none. */
+    private static Optional<ObjectKey> credentialAt(String path) {
+        return Credentials.keyOf(path).filter(key -> ChangeFilter.isInView(path));
     }
 
     /** Whether the view reads such a file, and cannot read one of these versions. */

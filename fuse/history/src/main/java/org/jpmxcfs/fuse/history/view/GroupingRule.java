@@ -24,6 +24,8 @@ enum GroupingRule {
     /** Keeps the promise that a change has one version of each file before it, and one after it. */
     INTERLEAVED(false, facts -> facts.has(Contact.INTERLEAVED)),
 
+    /** Earlier releases show no credentials, and all releases must give a change the same name. */
+    CREDENTIAL(false, facts -> facts.has(Contact.CREDENTIAL_AND_OTHER)),
     /** The tab undoes by several requests, which any worker or task of the API may serve. */
     SAME_UNDO(
             true,
@@ -104,6 +106,8 @@ enum GroupingRule {
     enum Contact {
         /** Another change has touched a file of both since, or the guest at a path is another. */
         INTERLEAVED,
+        /** Just one of the two touches nothing but credentials. */
+        CREDENTIAL_AND_OTHER,
         /** The change has left a guest with the lock of a task. */
         LOCKED,
         /** One process has saved in both, and has held one cluster lock meanwhile. */

@@ -167,6 +167,50 @@ class AlertMailTest {
     }
 
     @Test
+    void shouldMailTheTokensAndInvitationsOfThisProgram() throws IOException {
+        String tokens = "priv/jpmxcfs/tokens/";
+        story.save(tokens + "robot", "{\"secretSha256\":\"hunter1\",\"readOnly\":false}");
+        story.later(ClusterStory.VIM).save(tokens + "reader", "{\"readOnly\":true}");
+        story.later(ClusterStory.VIM).save("priv/jpmxcfs/invitations/node2", "{}");
+        story.later(ClusterStory.VIM).delete(tokens + "robot");
+        story.later(ClusterStory.VIM).save("priv/jpmxcfs/daily-mail", "{}");
+
+        pass(2);
+
+        assertEquals(
+                List.of(
+                        "[grant, secret] web-token robot: created (rights of root)",
+                        "[secret] web-token reader: created (read-only)",
+                        "[grant, secret] invitation node2: created",
+                        "[removal, secret] web-token robot: removed"),
+                mails().get(0)
+                        .lines()
+                        .filter(line -> line.contains("  ["))
+                        .map(line -> line.substring(line.indexOf('[')))
+                        .toList());
+    }
+
+    @Test
+    void shouldMailATokenThatWasCreatedDuringAReboot() throws IOException {
+        story.save("datacenter.cfg", "keyboard: de\n");
+        story.cutOff().save("priv/jpmxcfs/tokens/robot", "{}").takeOverAfterReboot();
+
+        pass(4);
+
+        assertTrue(mails().get(0).contains("[grant, secret] web-token robot"), mails()::toString);
+    }
+
+    @Test
+    void shouldMailARebootWithASignOfAChangeThatWasTakenBack() throws IOException {
+        story.save("datacenter.cfg", "keyboard: de\n");
+        story.cutOff().save("nodes/node1/lrm_status", "{}").takeOverAfterReboot(KEYS);
+
+        pass(4);
+
+        assertTrue(mails().get(0).contains("or restart: " + KEYS), mails()::toString);
+    }
+
+    @Test
     void shouldListTheGrantsThatComeWithANewUser() throws IOException {
         story.save(USERS, "group:admins:::\n");
         story.later(ClusterStory.VIM)

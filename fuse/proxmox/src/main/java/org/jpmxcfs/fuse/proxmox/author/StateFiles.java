@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.settings.FileFamily;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -38,6 +39,7 @@ public record StateFiles(Journal journal) {
     /** Whether no list says what a file is, so that its writers decide. */
     public static boolean isUnknown(String path) {
         return !BackgroundPaths.isState(path)
+                && CredentialFile.at(path).isEmpty()
                 && !ObjectFile.hasObjects(path)
                 && !WatchedFiles.paths().contains(path)
                 && !FileFamily.UNWATCHED.has(path);

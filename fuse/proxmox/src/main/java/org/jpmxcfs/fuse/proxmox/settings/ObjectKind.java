@@ -43,6 +43,10 @@ public enum ObjectKind {
     USB_MAPPING("usb-mapping", "mapping/usb.cfg", "mapping"),
     DIRECTORY_MAPPING("dir-mapping", "mapping/directory.cfg", "mapping"),
     CPU_MODEL("cpu-model", "virtual-guest/cpu-models.conf", "cpu-model"),
+    /** A token of this program's HTTP API. */
+    WEB_TOKEN("web-token"),
+    /** The invitation of a node to a Raft cluster. */
+    INVITATION("invitation"),
     /** A section of an unknown file, named {@code PATH ID}. */
     SECTION("section"),
     /** A file that has no objects. Its name is its path. */
@@ -98,6 +102,11 @@ public enum ObjectKind {
             case USER, TOKEN, GROUP, POOL, ROLE, PERMISSION, ACCESS -> true;
             default -> false;
         };
+    }
+
+    /** Whether this program issues its objects as a means of access. */
+    public boolean isCredential() {
+        return this == WEB_TOKEN || this == INVITATION;
     }
 
     public boolean isGuest() {

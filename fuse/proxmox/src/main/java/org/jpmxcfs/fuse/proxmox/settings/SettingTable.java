@@ -220,6 +220,12 @@ final class SettingTable {
             expire                      text             all     availability
             privsep                     boolean          all     weak=0,unset
 
+            [web-token]
+            type                        text             all
+
+            [web-token invitation]
+            token-hash                  text             secret
+
             [group]
             users                       set              all     -> user else empty-list
 

@@ -34,6 +34,7 @@ import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.StorageTypes;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
@@ -60,9 +61,6 @@ final class ActionPlanner {
      * without the present ones it would end halfway.
      */
     private static final String SWITCHOVER = TreePaths.OWN + "/switchover";
-
-    /** The invitation of a past moment would let a token in that was used since then. */
-    private static final String INVITATIONS = TreePaths.OWN + "/invitations";
 
     /** With past ones, a node that has left its cluster would look for it again. */
     private static final Set<String> OF_CLUSTER =
@@ -174,6 +172,7 @@ final class ActionPlanner {
     private RestorationPlan result() throws IOException {
         if (pastGuests != null) {
             RenamedStorages.keepWithGuests(actions, now);
+            actions.forEach(action -> notes.addAll(RevokedSecrets.returningWith(action)));
         }
         dropCopiedUids();
         if (movesGuests) {
@@ -338,6 +337,11 @@ final class ActionPlanner {
                     || (next.equals(CorosyncConf.PATH)
                             && hasOtherMembers(then.content(nextThen)))) {
                 kept.add(next);
+            } else if (CredentialFile.at(next).isPresent()) {
+                if (!child.isDirectory()
+                        && !Versions.isSame(then.content(nextThen), now.readIfFile(next))) {
+                    notes.add(RevokedSecrets.refusal(next, pastIndex).getMessage());
+                }
             } else if (!staysAsState(
                     next, child.isDirectory() ? Optional.empty() : then.content(nextThen))) {
                 add(then, child, nextThen, next);
@@ -508,6 +512,7 @@ final class ActionPlanner {
     /** Like {@link #delete}, but keeps what only an explicit path may remove. */
     private boolean deleteUnnamed(String path) throws IOException {
         return !BackgroundPaths.isOfServices(path)
+                && CredentialFile.at(path).isEmpty()
                 && !staysAsState(path, Optional.empty())
                 && !path.equals(CorosyncConf.PATH)
                 && delete(path);
@@ -542,10 +547,7 @@ final class ActionPlanner {
 
     /** Whether a path holds locks or the state of an operation in progress. It is left alone. */
     private static boolean isUnderway(String path) {
-        return path.equals(TreePaths.LOCKS)
-                || path.equals(TRIAL)
-                || path.startsWith(INVITATIONS)
-                || path.startsWith(SWITCHOVER);
+        return path.equals(TreePaths.LOCKS) || path.equals(TRIAL) || path.startsWith(SWITCHOVER);
     }
 
     private static String below(String directory, String name) {
