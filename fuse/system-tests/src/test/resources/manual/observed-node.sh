@@ -19,6 +19,7 @@ apt() { :; }
 jpmxcfs() {
     case $* in
         'history redact'*) command jpmxcfs "$@" --yes <<<MadeUpPassword ;;
+        'observe --install'*) command jpmxcfs "$@" --yes ;;
         watch* | 'log --follow'*) timeout 5 jpmxcfs "$@" || (($? == 124)) ;;
         *) command jpmxcfs "$@" ;;
     esac

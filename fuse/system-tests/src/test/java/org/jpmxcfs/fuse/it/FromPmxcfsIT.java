@@ -175,7 +175,7 @@ class FromPmxcfsIT {
         return system.run("bash", "-exc", "cd /shared\n" + commands).requireSuccess().out();
     }
 
-    /** The first block of shell commands below a heading. */
+    /** The first block of shell commands below a heading, with the answer to each question. */
     private static String block(Path page, String heading) throws IOException {
         List<String> commands =
                 Files.readAllLines(page).stream()
@@ -185,6 +185,6 @@ class FromPmxcfsIT {
                         .takeWhile(line -> !line.equals("```"))
                         .toList();
         assertFalse(commands.isEmpty(), page + " has no commands below " + heading);
-        return String.join("\n", commands);
+        return String.join("\n", commands).replaceAll("jpmxcfs service (un)?install", "$0 --yes");
     }
 }

@@ -254,7 +254,7 @@ class ClusterGrowthIT {
 
         // when
         Member one = others.get(0);
-        one.command("remove", leader.name()).requireSuccess();
+        one.command("remove", leader.name(), "--yes").requireSuccess();
 
         // then
         cluster.awaitLeader(others);
@@ -316,7 +316,7 @@ class ClusterGrowthIT {
         Member asked = cluster.others(removed).get(0);
         Until.holds("all are online", () -> asked.status().order().onlineCount() == 3);
 
-        asked.command("remove", asked.name()).requireSuccess();
+        asked.command("remove", asked.name(), "--yes").requireSuccess();
 
         Until.holds("two are left", () -> removed.status().order().members().size() == 2);
     }
@@ -338,7 +338,7 @@ class ClusterGrowthIT {
         assertFalse(Files.exists(other.path("priv/lock/file-corosync_conf")));
         Path conf = other.path(CorosyncConf.PATH);
         assertTrue(CorosyncConf.parse(Files.readAllBytes(conf)).lists(leader.name()));
-        other.command("remove", leader.name()).requireSuccess();
+        other.command("remove", leader.name(), "--yes").requireSuccess();
         assertFalse(CorosyncConf.parse(Files.readAllBytes(conf)).lists(leader.name()));
     }
 

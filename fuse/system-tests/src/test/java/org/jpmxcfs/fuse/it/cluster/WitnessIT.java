@@ -184,7 +184,7 @@ class WitnessIT {
     private static void leave(Member one, Member two, Member witness) throws Exception {
         witness.launch();
         awaitOnline(one, 3);
-        one.command("remove", "node3").requireSuccess();
+        one.command("remove", "node3", "--yes").requireSuccess();
         awaitOnline(two, 2);
         assertFalse(Files.readString(two.path("corosync.conf")).contains("jpmxcfs {"));
 
