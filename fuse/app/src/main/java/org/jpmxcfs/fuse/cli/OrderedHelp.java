@@ -20,7 +20,7 @@ final class OrderedHelp extends Help {
             List.of(
                     new OptionGroup(
                             "Common options",
-                            "--data-dir --node --foreground --debug --local --chmod --move-stray --help --version"),
+                            "--data-dir --node --foreground --debug --local --yes --chmod --move-stray --help --version"),
                     new OptionGroup("Additional mounts of a node", "--at --read-only"),
                     new OptionGroup("Storage", "--history --durability"),
                     new OptionGroup(

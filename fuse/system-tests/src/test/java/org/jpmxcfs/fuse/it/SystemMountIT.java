@@ -66,6 +66,27 @@ class SystemMountIT {
     }
 
     @Test
+    void shouldExpelTheMachinesRaftMemberOnlyIfThatIsConfirmed() throws IOException {
+        List<String> facts =
+                facts(
+                        """
+                        data=/var/lib/pve-cluster
+                        jpmxcfs cluster create home --address=127.0.0.1 >&2
+                        mkdir /run/mnt && cp -a $data /run/copy && ln -s $data /run/link
+                        pmxcfs -l 2>/run/said || echo "status $?"
+                        grep -c 'cluster recover.*--read-only.*--yes' /run/said
+                        jpmxcfs mount /run/mnt --engine=local --data-dir=/run/link >&2 || echo "status $?"
+                        diff -r $data /run/copy >&2 && echo unchanged
+                        pmxcfs -l --data-dir=/run/copy >&2 && jpmxcfs umount /etc/pve && echo copy
+                        pmxcfs -l --yes >&2 && jpmxcfs umount /etc/pve && echo confirmed
+                        pmxcfs -l >&2 && echo again
+                        """);
+        assertEquals(
+                List.of("status 2", "1", "status 2", "unchanged", "copy", "confirmed", "again"),
+                facts);
+    }
+
+    @Test
     void shouldBeFoundAsPmxcfsWhenItIsTheService() throws IOException {
         List<String> facts =
                 facts(

@@ -95,6 +95,14 @@ public final class MountCommand extends PrintingCommand {
             description = "Run as a single node, even when the tree holds a corosync.conf.")
     private boolean local;
 
+    // Not a YesOption: a daemon never asks, and only this one case needs the option.
+    @Option(
+            names = "--yes",
+            description =
+                    "Allow --local on this machine's Raft member, which must then leave its cluster"
+                            + " and join again.")
+    private boolean mayExpelMember;
+
     @Option(
             names = "--engine",
             paramLabel = "auto|corosync|raft|local",
@@ -223,6 +231,7 @@ public final class MountCommand extends PrintingCommand {
             return;
         }
         NodeConfig config = config();
+        requireNoExpulsion(config);
         if (detached) {
             LogSetup.useSystemLog();
         }
@@ -254,6 +263,18 @@ public final class MountCommand extends PrintingCommand {
             throw new UserException(
                     "%s belongs to a demo; start its node with '%s'"
                             .formatted(point, demo.get().startCommand()));
+        }
+    }
+
+    /** The refusal has the exit status of a misuse, after which systemd does not start again. */
+    private void requireNoExpulsion(NodeConfig config) throws IOException {
+        if (at == null
+                && config.engine() == Engine.LOCAL
+                && !mayExpelMember
+                && MachineMember.isUsed(config.data(), config.place())) {
+            throw misuse(
+                    "%s belongs to a Raft member, which --local would expel from its cluster even if nothing is written: if the quorum is lost permanently, run 'jpmxcfs cluster recover --force-new-cluster' on one node; to read the files, start the node as usual, and use its mount or 'jpmxcfs mount DIR --read-only'; to expel the member, give --yes"
+                            .formatted(config.data()));
         }
     }
 

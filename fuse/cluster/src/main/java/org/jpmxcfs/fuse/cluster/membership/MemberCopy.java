@@ -30,7 +30,7 @@ public final class MemberCopy {
     public static void refuse(StoredMember member, DataDirectory data, DataDirectory ofMachine)
             throws IOException {
         LinkIdentity self = member.identity().link();
-        if (isCopyOf(ofMachine, data, self)) {
+        if (isCopyOf(ofMachine, data)) {
             throw new UserException(
                     "%s is a copy of %s, the data directory of member %s; %s; if the member has moved here, rename %2$s"
                             .formatted(data, ofMachine, self.nodeName(), REMEDY));
@@ -51,13 +51,17 @@ public final class MemberCopy {
         }
     }
 
-    /** A member that was moved, and has run since, is ahead of the directory that it left. */
-    private static boolean isCopyOf(DataDirectory original, DataDirectory data, LinkIdentity self) {
+    /**
+     * Whether two directories hold the same member, and the original is not behind. A member that
+     * was moved, and has run since, is ahead of the directory that it left.
+     */
+    public static boolean isCopyOf(DataDirectory original, DataDirectory data) {
         try {
             if (Files.isSameFile(original.path(), data.path())
                     || !NodeState.of(original).equals(new NodeState.Member(false))) {
                 return false;
             }
+            LinkIdentity self = ClusterFiles.in(data).load().link();
             LinkIdentity other = ClusterFiles.in(original).load().link();
             return other.clusterId().equals(self.clusterId())
                     && other.nodeId() == self.nodeId()

@@ -86,7 +86,7 @@ public final class CrashMachine implements AutoCloseable {
 
     /** Lets later starts in the steps serve alone. */
     public void serveAlone() {
-        options.add("--local");
+        options.addAll(List.of("--local", "--yes"));
     }
 
     /** Gives later starts another option of {@code mount}. */
