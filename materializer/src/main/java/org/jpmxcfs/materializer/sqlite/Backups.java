@@ -33,9 +33,21 @@ public final class Backups {
 
     private Backups() {}
 
-    /** Whether a file may be replaced by a database: it is missing, empty, or a database itself. */
+    /**
+     * Whether a file may be replaced by a database: it is missing, empty, or a database with the
+     * table of pmxcfs. The file is neither locked nor changed, since it may be another program's.
+     */
     public static boolean canReplace(Path target) throws StoreException {
-        return DatabaseFiles.shape(target) != Shape.OTHER;
+        Shape shape = DatabaseFiles.shape(target);
+        if (shape != Shape.DATABASE) {
+            return shape != Shape.OTHER;
+        }
+        try (Connection connection = SqliteConnections.frozenReader(target)) {
+            Schema.Kind kind = Schema.kind(connection);
+            return kind == Schema.Kind.PMXCFS || kind == Schema.Kind.OURS;
+        } catch (SQLException unreadable) {
+            return false;
+        }
     }
 
     /**
@@ -207,6 +219,14 @@ public final class Backups {
     public static void replace(Path finished, Path database) throws StoreException {
         DatabaseFiles.foldLog(database); // a crash before the move leaves it complete
         DatabaseFiles.replace(finished, database);
+    }
+
+    /** Renames a database that is not open, with the files beside it. It may replace another. */
+    public static void rename(Path database, Path target) throws StoreException {
+        DatabaseFiles.foldLog(target); // a crash before the move leaves it complete
+        DatabaseFiles.deleteLog(target);
+        DatabaseFiles.move(database, target);
+        DatabaseFiles.unmark(target);
     }
 
     /**

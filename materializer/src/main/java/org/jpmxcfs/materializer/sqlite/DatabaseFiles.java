@@ -137,7 +137,7 @@ final class DatabaseFiles {
         }
     }
 
-    private static void unmark(Path file) throws StoreException {
+    static void unmark(Path file) throws StoreException {
         run(file, () -> Files.deleteIfExists(beside(file, FAILED)));
     }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import javax.crypto.SecretKey;
 import org.bouncycastle.cms.CMSAuthEnvelopedDataParser;
 import org.bouncycastle.cms.CMSException;
+import org.bouncycastle.cms.KEKRecipientId;
 import org.bouncycastle.cms.KEKRecipientInformation;
 import org.bouncycastle.cms.KeyTransRecipientInformation;
 import org.bouncycastle.cms.PasswordRecipient;
@@ -46,6 +47,21 @@ public final class CmsReader {
         return new CmsReader(
                 KEKRecipientInformation.class,
                 new JceKEKAuthEnvelopedRecipient(key).setContentProvider(provider()));
+    }
+
+    /** The name of a message's first symmetric key, which is not authenticated; empty for none. */
+    public static Optional<byte[]> keyName(InputStream message) throws IOException {
+        try {
+            for (RecipientInformation each :
+                    new CMSAuthEnvelopedDataParser(message).getRecipientInfos()) {
+                if (each.getRID() instanceof KEKRecipientId id) {
+                    return Optional.of(id.getKeyIdentifier());
+                }
+            }
+            return Optional.empty();
+        } catch (CMSException | RuntimeException e) { // BouncyCastle throws both for damage
+            throw new IOException("not an encrypted message: " + e.getMessage(), e);
+        }
     }
 
     // That of the JDK would hold the whole content in memory, to check it before the first byte.

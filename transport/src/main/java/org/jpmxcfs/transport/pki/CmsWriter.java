@@ -68,7 +68,12 @@ public final class CmsWriter {
     }
 
     public void addKey(SecretKey key) {
-        generator.addRecipientInfoGenerator(new JceKEKRecipientInfoGenerator(KEY_NAME, key));
+        addKey(key, KEY_NAME);
+    }
+
+    /** Adds a key with a name, which {@link CmsReader#keyName} reads without any key. */
+    public void addKey(SecretKey key, byte[] name) {
+        generator.addRecipientInfoGenerator(new JceKEKRecipientInfoGenerator(name, key));
     }
 
     /**

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.backup.ArchiveReader;
 import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
@@ -490,53 +489,28 @@ class NodeCommandTest {
         requireSuccess(run("node", "show", link.toString(), "--root=" + old));
     }
 
-    /** Encrypted by a script in three forms, zeros after a crash, and a tar archive with a key. */
+    /** A guest's backup, one that a script has encrypted, keys, and a certificate in DER. */
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "(\265/\375VMA",
                 "Salted__\377x",
-                "-----BEGIN PGP MESSAGE-----\n",
-                "0\3\6\1x",
-                "\0\0\0\0",
-                "priv/authkey.key\0\0\n-----BEGIN PRIVATE KEY-----\n"
-            })
-    void shouldReplaceWhatAScriptHasLeftEvenInAnIncludedDirectory(String left) throws Exception {
-        // given
-        change(old, GUEST, "memory: 1024");
-        Path file = Files.createDirectory(old.resolve("root")).resolve("node1.cms");
-        Files.writeString(file, left, StandardCharsets.ISO_8859_1);
-
-        // when
-        CommandRun run = backUpWith(file.toString(), "--unencrypted", "--include=/root");
-
-        // then
-        assertEquals("", requireSuccess(run).err());
-        assertTrue(ArchiveReader.isArchive(file));
-        assertEquals(List.of(), filesKeptBeside(file));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
                 "-----BEGIN OPENSSH PRIVATE KEY-----\n",
-                "subject=CN = backup\n-----BEGIN CERTIFICATE-----\n",
                 "0\3\2\1\0",
                 "0\202\0\0020\0"
             })
-    void shouldReplaceNoKeyOrCertificate(String text) throws Exception {
+    void shouldReplaceNoForeignFile(String text) throws Exception {
         change(old, GUEST, "memory: 1024");
         Files.writeString(archive, text, StandardCharsets.ISO_8859_1);
 
-        requireUnchanged(archive, "is a private key or a certificate", "--unencrypted");
+        requireUnchanged(archive, "exists and is not a backup", "--unencrypted");
     }
 
     @Test
     void shouldReplaceNeitherItsInputNorTheDataOfTheNode() throws Exception {
         change(old, GUEST, "memory: 1024");
-        String read = "is a file that this command reads";
 
-        requireUnchanged(passphrase, read, "--passphrase-file=" + passphrase);
-        requireUnchanged(old.resolve("etc/hosts"), read, "--unencrypted");
+        requireUnchanged(passphrase, "is not a backup", "--passphrase-file=" + passphrase);
         requireUnchanged(data(old).database(), "is part of a node's data", "--unencrypted");
     }
 
@@ -546,17 +520,22 @@ class NodeCommandTest {
         assertArrayEquals(before, Files.readAllBytes(file));
     }
 
-    @Test
-    void shouldKeepTheFirstBackupThatANodeWithoutGuestsReplaces() throws Exception {
-        // given
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepOnlyTheBackupOfAnotherTreeOrMachine(boolean isEncrypted) throws Exception {
+        // given two nodes with guests
+        String[] words = {
+            archive.toString(), isEncrypted ? "--passphrase-file=" + passphrase : "--unencrypted"
+        };
         change(old, GUEST, "memory: 1024");
-        backUp();
-        byte[] only = Files.readAllBytes(archive);
+        change(fresh, GUEST, "memory: 512");
         change(fresh, "cluster-id", "a".repeat(20));
+        requireSuccess(backUpOf(old, words));
+        byte[] only = Files.readAllBytes(archive);
 
         // when
-        CommandRun first = requireSuccess(backUpOf(fresh, archive.toString(), "--unencrypted"));
-        CommandRun second = requireSuccess(backUpOf(fresh, archive.toString(), "--unencrypted"));
+        CommandRun first = requireSuccess(backUpOf(fresh, words));
+        CommandRun second = requireSuccess(backUpOf(fresh, words));
 
         // then
         List<Path> kept = filesKeptBeside(archive);
@@ -565,14 +544,12 @@ class NodeCommandTest {
         assertTrue(first.err().contains("node restore " + kept.get(0)), first::toString);
         assertEquals("", second.err());
 
-        // when the tree is new, and then the machine
-        change(fresh, "cluster-id", "b".repeat(20));
-        requireSuccess(backUpOf(fresh, archive.toString(), "--unencrypted"));
+        // when another machine has the same tree
         write(fresh, "etc/machine-id", "0123\n");
         requireSuccess(backUpOf(fresh, archive.toString(), "--unencrypted"));
 
         // then
-        assertEquals(3, filesKeptBeside(archive).size());
+        assertEquals(2, filesKeptBeside(archive).size());
     }
 
     private static List<Path> filesKeptBeside(Path file) throws IOException {

@@ -71,17 +71,24 @@ public record DataDirectory(Path path) {
         return Optional.empty();
     }
 
-    /** Whether an existing file is part of the node's tree, history, identity or locks. */
+    /**
+     * Whether a file is part of the node's tree, history, identity or locks, or of a dated copy of
+     * these, also through a link. A missing file is, if it has such a name.
+     */
     public boolean holds(Path file) throws IOException {
-        Path real = file.toRealPath();
+        Path real = MountPoints.withoutLinks(file.toAbsolutePath());
         List<Path> parts = new ArrayList<>(treeFiles());
         parts.addAll(List.of(node(), cluster(), lockFile(), ownLockFile(), holder()));
         for (Path part : parts) {
-            if (Files.exists(part) && real.startsWith(part.toRealPath())) {
+            if (real.startsWith(MountPoints.withoutLinks(part.toAbsolutePath()))
+                    || (Files.exists(real) && Files.exists(part) && Files.isSameFile(real, part))) {
                 return true;
             }
         }
-        return false;
+        Path own = MountPoints.withoutLinks(path.toAbsolutePath());
+        return Files.exists(real)
+                && real.startsWith(own)
+                && DatedCopy.isOne(own.relativize(real).getName(0));
     }
 
     private boolean hasTree() {

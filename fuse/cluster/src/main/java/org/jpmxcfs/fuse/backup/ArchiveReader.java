@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.jpmxcfs.fuse.backup.Manifest.StoredFile;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Sha256;
@@ -71,6 +72,18 @@ public final class ArchiveReader implements AutoCloseable {
                 return first.isPresent() && first.get().name().equals(Manifest.NAME);
             } catch (IOException otherFormat) {
                 return false;
+            }
+        }
+    }
+
+    /** What an archive was made of; empty if it does not say. This needs no key. */
+    static Optional<BackupOrigin> originOf(Path file) throws IOException {
+        try (InputStream source = buffered(Files.newInputStream(file))) {
+            if (isEncrypted(source)) {
+                return CmsReader.keyName(source).map(Names::ofBytes).flatMap(BackupOrigin::ofLabel);
+            }
+            try (ArchiveReader reader = open(file.toString(), source, Optional.empty())) {
+                return BackupOrigin.of(reader.manifest);
             }
         }
     }

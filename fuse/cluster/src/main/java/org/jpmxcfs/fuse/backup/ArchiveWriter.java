@@ -18,17 +18,18 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.jpmxcfs.fuse.backup.Manifest.StoredFile;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.transport.pki.CmsReader;
 import org.jpmxcfs.transport.pki.CmsWriter;
 import org.jpmxcfs.transport.pki.PkiException;
 
 /**
- * Writes archives: a compressed tar stream, encrypted unless the administrator wants it plain.
+ * Writes one archive: a compressed tar stream, encrypted unless the administrator wants it plain.
  *
  * @param encryption null if only the mode of the file protects its content
  * @param ownKey an additional key that exists only in this process, which uses it to read the
- *     archive back without a private key
+ *     archive back without a private key; its name in the archive is the {@link BackupOrigin}
  */
 public record ArchiveWriter(CmsWriter encryption, SecretKey ownKey) {
     private static final int PRIVATE = 0600;
@@ -51,45 +52,44 @@ public record ArchiveWriter(CmsWriter encryption, SecretKey ownKey) {
         }
         byte[] key = new byte[KEY_BYTES];
         random.nextBytes(key);
-        SecretKey ownKey = new SecretKeySpec(key, "AES");
-        encryption.addKey(ownKey);
-        return new ArchiveWriter(encryption, ownKey);
+        return new ArchiveWriter(encryption, new SecretKeySpec(key, "AES"));
     }
 
     /**
      * Writes an archive, reads it back, and only then gives it its name. It is on stable storage
      * then, and only its owner can read it. After a failure the target is as it was.
+     *
+     * @return the notice of {@link BackupTarget}, if it keeps the former file
      */
-    public void write(Manifest manifest, Path content, Path target) throws IOException {
-        write(manifest, content, target, Optional.empty());
+    public Optional<String> write(Manifest manifest, Path content, Path target) throws IOException {
+        return new BackupTarget(target, BackupTarget.Format.BACKUP)
+                .write(unfinished -> writeChecked(manifest, content, unfinished, target))
+                .notice();
     }
 
-    /** Like {@link #write(Manifest, Path, Path)}, but the former target may get another name. */
-    public void write(Manifest manifest, Path content, Path target, Optional<Path> keptName)
+    private Path writeChecked(Manifest manifest, Path content, Path unfinished, Path target)
             throws IOException {
-        try (PrivateDirectory directory = PrivateDirectory.beside(target)) {
-            Path unfinished = directory.path().resolve("archive");
-            Files.createFile(unfinished, FileTree.OWNER_FILE);
-            try (OutputStream file =
-                    new BufferedOutputStream(Files.newOutputStream(unfinished), 1 << 16)) {
-                write(manifest, content, file);
-            }
-            DurableFiles.sync(unfinished);
-            try (ArchiveReader written =
-                    ArchiveReader.open(
-                            target.toString(),
-                            ArchiveReader.buffered(Files.newInputStream(unfinished)),
-                            Optional.ofNullable(ownKey).map(CmsReader::withKey))) {
-                written.check();
-            }
-            if (keptName.isPresent()) {
-                DurableFiles.move(target, keptName.get());
-            }
-            DurableFiles.move(unfinished, target);
+        Files.createFile(unfinished, FileTree.OWNER_FILE);
+        try (OutputStream file =
+                new BufferedOutputStream(Files.newOutputStream(unfinished), 1 << 16)) {
+            write(manifest, content, file);
         }
+        DurableFiles.sync(unfinished);
+        try (ArchiveReader written =
+                ArchiveReader.open(
+                        target.toString(),
+                        ArchiveReader.buffered(Files.newInputStream(unfinished)),
+                        Optional.ofNullable(ownKey).map(CmsReader::withKey))) {
+            written.check();
+        }
+        return unfinished;
     }
 
     void write(Manifest manifest, Path content, OutputStream target) throws IOException {
+        if (encryption != null) {
+            String label = BackupOrigin.of(manifest).orElseThrow().toLabel();
+            encryption.addKey(ownKey, Names.toBytes(label));
+        }
         byte[] first = manifest.toBytes();
         long time = Instant.parse(manifest.time()).getEpochSecond();
         try (OutputStream encrypted = encryption == null ? target : encryption.open(target);

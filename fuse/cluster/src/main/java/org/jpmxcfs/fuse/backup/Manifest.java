@@ -30,6 +30,7 @@ import org.jpmxcfs.log.util.UserException;
  * @param address by which other machines know the node; null for none
  * @param files all files that follow, in this order
  * @param directories those of the machine that hold them; older archives have none
+ * @param origin the id of the {@link BackupOrigin}; null in older archives
  */
 public record Manifest(
         int format,
@@ -44,7 +45,8 @@ public record Manifest(
         TreeFacts tree,
         List<String> packages,
         List<StoredFile> files,
-        List<StoredDirectory> directories) {
+        List<StoredDirectory> directories,
+        String origin) {
     public static final String NAME = "manifest.json";
 
     public static final String DATABASE = "config.db";

@@ -35,6 +35,7 @@ import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.Damage;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.Backups;
@@ -293,8 +294,14 @@ public final class NodeFiles {
                             tree.version(), tree.nodeCount() - 1, tree.guests().list().size()),
                     packages(root),
                     List.copyOf(files),
-                    directories());
+                    directories(),
+                    BackupOrigin.idOfNode(tree, node, machineId()));
         }
+    }
+
+    private String machineId() throws IOException {
+        Path file = root.resolve("etc/machine-id");
+        return Files.exists(file) ? Names.ofBytes(Files.readAllBytes(file)) : "";
     }
 
     /** A file may be private only by a directory above it. */

@@ -67,7 +67,8 @@ public final class ArchiveTarget implements FuzzTarget {
                             new TreeFacts(9, 4, 1),
                             List.of("pve-manager 9.1.2"),
                             FILES,
-                            List.of(new StoredDirectory("/etc/corosync", 0755, 0, 0)));
+                            List.of(new StoredDirectory("/etc/corosync", 0755, 0, 0)),
+                            "0a0a");
             seeds.add(manifest.toBytes());
             seeds.add(tar(manifest.toBytes()));
         }

@@ -301,7 +301,8 @@ class ArchiveTest {
                 new TreeFacts(1, 0, 0),
                 List.of(),
                 files,
-                directories);
+                directories,
+                null);
     }
 
     private void write(int format) throws IOException {

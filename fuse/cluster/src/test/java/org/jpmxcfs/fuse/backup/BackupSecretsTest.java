@@ -85,6 +85,7 @@ class BackupSecretsTest {
         Optional<CmsReader> key = Optional.of(CmsReader.withKey(writer.ownKey()));
         byte[] tiger = Names.toBytes("tiger");
         ByteArrayOutputStream message = new ByteArrayOutputStream();
+        writer.encryption().addKey(writer.ownKey());
         try (OutputStream encrypted = writer.encryption().open(message)) {
             encrypted.write(plain(manifest().toBytes(), tiger, tiger));
             encrypted.write(HexFormat.of().parseHex(afterGzip));
@@ -200,7 +201,8 @@ class BackupSecretsTest {
                 new Manifest.TreeFacts(1, 0, 0),
                 List.of(),
                 files,
-                List.of());
+                List.of(),
+                "0a0a");
     }
 
     /** An archive of these contents. A reader takes all names but the first from the manifest. */

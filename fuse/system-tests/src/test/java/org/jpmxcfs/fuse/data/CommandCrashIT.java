@@ -24,6 +24,7 @@ import org.jpmxcfs.log.util.FileTree;
 final class CommandCrashIT extends CrashTests {
     private static final String PASSWORD = "hunter2hunter2";
 
+    private static final String MACHINE_ID = ROOT + "/etc/machine-id";
     private static final String SETTINGS = ROOT + "/etc/default/jpmxcfs";
     private static final String HOST_KEY = ROOT + "/etc/ssh/ssh_host_ed25519_key";
     private static final String GRAPHS = ROOT + "/var/lib/rrdcached/db/pve2-node";
@@ -140,10 +141,13 @@ final class CommandCrashIT extends CrashTests {
         return NodeSteps.requireCopy(machine, ROOT, "# edited\n");
     }
 
-    /** A node without guests keeps the file that its backup replaces. */
+    /** The backup of another machine is kept. */
     private static void writeOlderBackup(CrashMachine machine) throws Exception {
         NodeSteps.runOnce(machine, "saved.cfg");
-        writeOnMachine(machine, BACKUP, "an older backup\n");
+        writeOnMachine(machine, MACHINE_ID, "another\n");
+        replaceBackup(machine);
+        Files.copy(machine.file(BACKUP), machine.outside("older"));
+        writeOnMachine(machine, MACHINE_ID, "this\n");
     }
 
     private static void replaceBackup(CrashMachine machine) throws Exception {
@@ -152,7 +156,9 @@ final class CommandCrashIT extends CrashTests {
 
     private static String requireBothBackups(CrashMachine machine) throws Exception {
         NodeSteps.runOnMachine(machine, "restore", BACKUP, "--dry-run");
-        return NodeSteps.requireCopy(machine, ROOT, "an older backup\n");
+        byte[] older = Files.readAllBytes(machine.outside("older"));
+        NodeSteps.requireCopy(machine, ROOT, new String(older, StandardCharsets.ISO_8859_1));
+        return "kept";
     }
 
     private static void unpack(CrashMachine machine) throws Exception {

@@ -193,7 +193,8 @@ class HistoryIT {
 
     @Test
     void shouldReplaceABackupOnATerminalWithoutAQuestion() throws Exception {
-        Path file = Files.writeString(daemon.beside("node.tar.gz"), "of yesterday");
+        Path file = daemon.beside("node.tar.gz");
+        daemon.runOnData("node", "backup", "--unencrypted", file.toString()).requireSuccess();
         String line =
                 "%s node backup --unencrypted %s --data-dir=%s"
                         .formatted(

@@ -5,8 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.backup.BackupTarget;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cluster.stopped.ReplayCheck;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastMoment;
@@ -21,17 +23,19 @@ import org.jpmxcfs.materializer.history.ProgressListener;
  */
 record CopyTarget(Path location, String treePath, boolean isDatabase) {
     /** Checks the location. Only the whole tree can become a database. */
-    static CopyTarget of(Path into, String treePath) throws IOException {
+    static CopyTarget of(Path into, String treePath, DataDirectory source) throws IOException {
         boolean isDatabase =
                 treePath.isEmpty() && into.toString().endsWith(".db") && !Files.isDirectory(into);
-        Path location = isDatabase ? OutputFile.ofDatabase(into) : OutputFile.ofDirectory(into);
+        Path location =
+                isDatabase ? OutputFile.ofDatabase(into, source) : OutputFile.ofDirectory(into);
         return new CopyTarget(location, treePath, isDatabase);
     }
 
     /**
      * A copy that was written.
      *
-     * @param warnings what the copy may lack although it has succeeded
+     * @param warnings what the copy may lack although it has succeeded, and where a former file is
+     *     kept
      */
     record Written(Path path, OpenPast.Copied copied, List<String> warnings) {}
 
@@ -39,16 +43,22 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
             throws IOException {
         PastMoment moment = past.locate(wanted, recording);
         Moment entry = Moment.after(moment.index());
-        OpenPast.Copied copied =
-                isDatabase
-                        ? new OpenPast.Copied(past.writeTo(location, entry, progress), List.of())
-                        : moment.read(() -> past.exportTo(location, treePath, entry, progress));
+        List<String> warnings = new ArrayList<>();
+        OpenPast.Copied copied;
+        if (isDatabase) {
+            BackupTarget.Outcome<Long> outcome =
+                    new BackupTarget(location, BackupTarget.Format.EXPORT)
+                            .write(copy -> past.writeTo(copy, entry, progress));
+            outcome.notice().ifPresent(warnings::add);
+            copied = new OpenPast.Copied(outcome.result(), List.of());
+        } else {
+            copied = moment.read(() -> past.exportTo(location, treePath, entry, progress));
+        }
         Path path = location.resolve(Names.toText(treePath));
-        List<String> warnings =
-                new ArrayList<>(
-                        isDatabase || Files.isDirectory(path)
-                                ? moment.warningsOfDirectory(treePath)
-                                : moment.warnings(treePath));
+        warnings.addAll(
+                isDatabase || Files.isDirectory(path)
+                        ? moment.warningsOfDirectory(treePath)
+                        : moment.warnings(treePath));
         if (treePath.isEmpty()) {
             ReplayCheck.RECENT.difference(recording.data(), progress).ifPresent(warnings::add);
         }

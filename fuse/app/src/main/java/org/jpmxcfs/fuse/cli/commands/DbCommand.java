@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jpmxcfs.fuse.backup.BackupTarget;
 import org.jpmxcfs.fuse.backup.ReadableDatabase;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
@@ -57,6 +58,9 @@ import picocli.CommandLine.Parameters;
 public final class DbCommand extends CommandGroup {
     private static final Logger LOG = LoggerFactory.getLogger(DbCommand.class);
     private static final long NEWEST = -1;
+    private static final String FILE_DESCRIPTION =
+            "The new file, mode 0600. It replaces an export of this tree; one of another tree is"
+                    + " kept as FILE.before-ID.";
 
     /** A file that was written; {@code index} is null where its last entry is not known. */
     private record Written(String file, Long index, long fileBytes) {}
@@ -75,16 +79,12 @@ public final class DbCommand extends CommandGroup {
             footer = "  jpmxcfs db backup /root/backup.db")
     void backup(
             @Mixin NodeDirOption dataDir,
-            @Parameters(
-                            paramLabel = "FILE",
-                            description = "The new file, mode 0600; it may replace a database.")
-                    Path file,
+            @Parameters(paramLabel = "FILE", description = FILE_DESCRIPTION) Path file,
             @Mixin JsonOption json)
             throws IOException {
-        Path target = OutputFile.ofDatabase(file);
         DataDirectory data = dataDir.withDatabase();
-        requireOther(data, target);
-        Long reached = write(data, target, err()).orElse(null);
+        Path target = OutputFile.ofDatabase(file, data);
+        Long reached = writeExport(target, copy -> write(data, copy, err())).orElse(null);
         long bytes = Files.size(target);
         String extent = reached == null ? "" : " up to entry " + reached;
         json.text().printf("%s: written%s, %s%n", target, extent, Facts.size(bytes));
@@ -121,11 +121,11 @@ public final class DbCommand extends CommandGroup {
         }
     }
 
-    /** Refuses to replace the source. */
-    private static void requireOther(DataDirectory data, Path target) throws IOException {
-        if (Files.exists(target) && Files.isSameFile(target, data.database())) {
-            throw new UserException(target + " is the database itself; name another file");
-        }
+    private <T> T writeExport(Path target, BackupTarget.Writer<T> writer) throws IOException {
+        BackupTarget.Outcome<T> outcome =
+                new BackupTarget(target, BackupTarget.Format.EXPORT).write(writer);
+        outcome.notice().ifPresent(notice -> err().println("jpmxcfs: " + notice));
+        return outcome.result();
     }
 
     /** Whether the next start would take the database as it is. */
@@ -167,18 +167,19 @@ public final class DbCommand extends CommandGroup {
             footer = "  jpmxcfs db export /root/backup.db")
     void export(
             @Mixin NodeDirOption dataDir,
-            @Parameters(
-                            paramLabel = "FILE",
-                            description = "The new file, mode 0600; it may replace a database.")
-                    Path file,
+            @Parameters(paramLabel = "FILE", description = FILE_DESCRIPTION) Path file,
             @Mixin JsonOption json)
             throws IOException {
-        Path target = OutputFile.ofDatabase(file);
         DataDirectory data = dataDir.withDatabase();
-        requireOther(data, target);
-        if (DataDirLock.isTakenByPmxcfs(data) || !exportWithJournal(data, target)) {
-            exportDatabase(data, target);
-        }
+        Path target = OutputFile.ofDatabase(file, data);
+        writeExport(
+                target,
+                copy -> {
+                    if (DataDirLock.isTakenByPmxcfs(data) || !exportWithJournal(data, copy)) {
+                        exportDatabase(data, copy);
+                    }
+                    return copy;
+                });
         long bytes = Files.size(target);
         json.text().println(target + ": written, " + Facts.size(bytes));
         json.print(new Written(target.toString(), null, bytes));

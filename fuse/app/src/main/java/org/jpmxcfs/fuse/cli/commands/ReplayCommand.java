@@ -53,8 +53,8 @@ public final class ReplayCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        CopyTarget target = CopyTarget.of(into, "");
         DataDirectory data = dataDir.withJournal();
+        CopyTarget target = CopyTarget.of(into, "", data);
         Moment moment = NodeHistory.resolve(data, reading(), to);
         try (OpenPast open = OpenPast.of(data);
                 ProgressLine progress = ProgressLine.on(err, "replaying the journal")) {

@@ -177,7 +177,7 @@ public final class RestoreCommand extends PrintingCommand {
                         data,
                         reading(),
                         history -> {
-                            CopyTarget target = CopyTarget.of(into, resolved(given, history));
+                            CopyTarget target = CopyTarget.of(into, resolved(given, history), data);
                             Optional<Moment> wanted =
                                     at == null
                                             ? Optional.empty()

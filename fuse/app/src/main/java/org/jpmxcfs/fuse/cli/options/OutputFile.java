@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -14,10 +16,12 @@ import org.jpmxcfs.materializer.sqlite.Backups;
 /**
  * Checks the path to which a command writes its result.
  *
- * <p>A command replaces only a regular file. A symbolic link to such a file is replaced itself, and
- * that file stays.
+ * <p>A command replaces only a regular file that is empty or of its own format, and never the data
+ * of a node. A symbolic link to such a file is replaced itself, and that file stays.
  */
 public final class OutputFile {
+    private static final String DATABASE = "database of /etc/pve";
+
     private OutputFile() {}
 
     /** Recognizes the files that a command writes. */
@@ -27,12 +31,21 @@ public final class OutputFile {
     }
 
     /**
-     * The absolute path of a file that may be written: a new one, an empty one, or one of a format.
+     * The absolute path of a file that may be written.
      *
      * @param noun what the command writes, such as "backup"
      */
     public static Path of(Path given, String noun, Format format) throws IOException {
-        Path file = ofAnyContent(given, noun);
+        return of(given, noun, format, DataDirectory.usual());
+    }
+
+    /** Like {@link #of(Path, String, Format)}, for a command that reads a data directory. */
+    public static Path of(Path given, String noun, Format format, DataDirectory source)
+            throws IOException {
+        Path file = regular(given, noun);
+        if (isDataOfNode(file, source)) {
+            throw new UserException(file + " is part of a node's data; name another file");
+        }
         if (Files.exists(file) && Files.size(file) > 0 && !format.matches(file)) {
             throw new UserException(
                     "%s exists and is not a %s; name another file, or move it away"
@@ -41,8 +54,24 @@ public final class OutputFile {
         return file;
     }
 
-    /** Like {@link #of}, for a command that judges the present content itself. */
-    public static Path ofAnyContent(Path given, String noun) throws IOException {
+    private static boolean isDataOfNode(Path file, DataDirectory source) throws IOException {
+        List<DataDirectory> nodes = new ArrayList<>(List.of(source));
+        DataDirectory.around(file).ifPresent(nodes::add);
+        // An unpacked backup has a journal, but no lock file.
+        DataDirectory parent = new DataDirectory(MountPoints.withoutLinks(file).getParent());
+        if (Files.isDirectory(parent.journal())) {
+            nodes.add(parent);
+        }
+        for (DataDirectory node : nodes) {
+            if (node.holds(file)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The absolute path of a regular file, or of a new one. */
+    private static Path regular(Path given, String noun) throws IOException {
         Path file = outside(given);
         if (Files.isDirectory(file)) {
             throw new UserException(file + " is a directory; name a file in it");
@@ -72,15 +101,20 @@ public final class OutputFile {
                         && isDescriptor(directory.resolve(Files.readSymbolicLink(file))));
     }
 
-    /** The absolute path of a database to write; it may only replace one that no daemon uses. */
-    public static Path ofDatabase(Path given) throws IOException {
-        Path file = of(given, "database", Backups::canReplace);
+    /** The absolute path of a database to write. A stopped node may get the one that it lacks. */
+    public static Path ofDatabase(Path given, DataDirectory source) throws IOException {
+        Path file = regular(given, DATABASE);
         DataDirectory around = new DataDirectory(file.getParent());
-        if (file.equals(around.database()) && DataDirLock.isTaken(around)) {
-            throw new UserException(
-                    file + " is the database of a running daemon; name another file");
+        if (file.equals(around.database())) {
+            if (DataDirLock.isTaken(around)) {
+                throw new UserException(
+                        file + " is the database of a running daemon; name another file");
+            }
+            if (Files.notExists(file)) {
+                return file;
+            }
         }
-        return file;
+        return of(file, DATABASE, Backups::canReplace, source);
     }
 
     /** The absolute path of a directory to write into, which need not exist yet. */

@@ -13,10 +13,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.backup.ArchiveReader;
 import org.jpmxcfs.fuse.backup.ArchiveRotation;
 import org.jpmxcfs.fuse.backup.ArchiveWriter;
 import org.jpmxcfs.fuse.backup.BackupRecord;
-import org.jpmxcfs.fuse.backup.BackupTarget;
 import org.jpmxcfs.fuse.backup.Manifest;
 import org.jpmxcfs.fuse.backup.NodeFiles;
 import org.jpmxcfs.fuse.backup.PrivateDirectory;
@@ -34,7 +34,6 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
-import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.pki.Pem;
 import org.jpmxcfs.transport.pki.PkiException;
@@ -62,7 +61,9 @@ final class NodeBackupCommand extends PrintingCommand {
     @Parameters(
             paramLabel = "FILE|-",
             arity = "0..1",
-            description = "The backup, or - for standard output; an existing file is replaced.")
+            description =
+                    "The backup, or - for standard output. It replaces a backup of this node; one of"
+                            + " another node is kept as FILE.before-ID.")
     private Path file;
 
     @Option(
@@ -141,6 +142,9 @@ final class NodeBackupCommand extends PrintingCommand {
     protected void run() throws IOException {
         checkTarget();
         DataDirectory data = dataDir.withDatabase();
+        if (isKept()) {
+            file = OutputFile.of(file, "backup", ArchiveReader::isArchive, data);
+        }
         ArchiveWriter writer = writer();
         Instant now = Instant.now();
         boolean isRegular = directory != null || command != null;
@@ -168,11 +172,7 @@ final class NodeBackupCommand extends PrintingCommand {
                     rotation == null
                             ? (isKept() ? file : streamed.path().resolve("archive"))
                             : rotation.next(now, writer.encryption() != null);
-            if (isKept()) {
-                writeFile(writer, manifest, content.path(), data);
-            } else {
-                writer.write(manifest, content.path(), archive);
-            }
+            writer.write(manifest, content.path(), archive).ifPresent(this::note);
             send(archive);
             String shared = null;
             if (rotation != null) {
@@ -201,25 +201,7 @@ final class NodeBackupCommand extends PrintingCommand {
         }
         if (isKept()) {
             MountPoints.requireMounted(file.toAbsolutePath().normalize(), root.resolve(FSTAB));
-            file = OutputFile.ofAnyContent(file, "backup");
         }
-    }
-
-    private void writeFile(
-            ArchiveWriter writer, Manifest manifest, Path content, DataDirectory data)
-            throws IOException {
-        List<Path> named = new ArrayList<>(certificates);
-        named.addAll(included);
-        passphrase.file().ifPresent(named::add);
-        BackupTarget target = new BackupTarget(file, root);
-        target.requireReplaceable(data, manifest, named);
-        Optional<Path> keptName = target.keptName(manifest, content);
-        writer.write(manifest, content, file, keptName);
-        keptName.ifPresent(
-                kept ->
-                        err.printf(
-                                "this node has no guests, so the former %s is kept as %s; if you meant to restore it, run 'jpmxcfs node restore %s'%n",
-                                file, kept, ShellWord.of(kept)));
     }
 
     private boolean isKept() {
