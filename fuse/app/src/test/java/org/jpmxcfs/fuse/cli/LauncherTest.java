@@ -384,14 +384,18 @@ class LauncherTest {
     }
 
     @Test
-    void shouldLetOnlyItsOwnerReadTheCopyOfTheSettings() throws Exception {
+    void shouldLetOnlyItsOwnerReadTheSettingsAndTheirCopy() throws Exception {
         Path settings = Files.writeString(dir.resolve("settings"), "PASSWORD=a\n");
+        Files.setPosixFilePermissions(settings, PosixFilePermissions.fromString("rw-r--r--"));
         Path copy = dir.resolve("copy");
 
         launch("--copy-settings", settings.toString(), copy.toString());
 
-        assertEquals(
-                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)));
+        for (Path file : List.of(settings, copy)) {
+            assertEquals(
+                    "rw-------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -223,7 +224,11 @@ public final class DaemonCommands {
     }
 
     private String stored(String unit, String option) throws IOException {
-        return (new ServiceUnit(root, unit).options() + " " + option).strip();
+        try {
+            return (new ServiceUnit(root, unit).options() + " " + option).strip();
+        } catch (AccessDeniedException onlyForRoot) {
+            return "STORED_OPTIONS " + option;
+        }
     }
 
     /** HA goes and comes with the daemon: its watchdog resets a node without the mount. */

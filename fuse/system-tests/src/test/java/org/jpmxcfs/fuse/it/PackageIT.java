@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,10 +167,14 @@ class PackageIT {
 
         // when: there, back, and there again
         for (String next : List.of(debianPackage, released.toString(), debianPackage)) {
+            Files.setPosixFilePermissions(settings, PosixFilePermissions.fromString("rw-r--r--"));
             dpkg("--install", next).requireSuccess();
 
             // then
             assertEquals(written, Files.readString(settings));
+            assertEquals(
+                    PosixFilePermissions.fromString("rw-------"),
+                    Files.getPosixFilePermissions(settings));
         }
     }
 

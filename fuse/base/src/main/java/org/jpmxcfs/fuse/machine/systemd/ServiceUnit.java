@@ -39,6 +39,9 @@ public final class ServiceUnit {
 
     private static final String MODE = "rw-r--r--";
 
+    /** The settings may hold passwords. */
+    private static final String SETTINGS_MODE = "rw-------";
+
     private final Path root;
     private final String name;
     private final String optionsVariable;
@@ -205,6 +208,7 @@ public final class ServiceUnit {
      * @param launcher the program that starts the application
      */
     void write(Path application, Path launcher) throws IOException {
+        closeDefaults();
         if (isPackaged(launcher)) {
             if (!isEdited(written)) {
                 relink(packaged); // first, so that the alias never points to nothing
@@ -293,7 +297,7 @@ public final class ServiceUnit {
     public void removeOptions() throws IOException {
         SettingsFile settings = SettingsFile.read(defaults);
         if (settings.remove(optionsVariable)) {
-            replace(defaults, settings.toBytes());
+            store(settings);
         }
     }
 
@@ -306,7 +310,18 @@ public final class ServiceUnit {
     public void setOptions(String options) throws IOException {
         SettingsFile settings = SettingsFile.read(defaults);
         settings.set(optionsVariable, options);
+        store(settings);
+    }
+
+    private void store(SettingsFile settings) throws IOException {
         replace(defaults, settings.toBytes());
+        closeDefaults();
+    }
+
+    private void closeDefaults() throws IOException {
+        if (Files.isRegularFile(defaults)) {
+            Files.setPosixFilePermissions(defaults, PosixFilePermissions.fromString(SETTINGS_MODE));
+        }
     }
 
     private static void replace(Path file, byte[] content) throws IOException {

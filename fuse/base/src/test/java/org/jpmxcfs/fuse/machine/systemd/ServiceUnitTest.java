@@ -90,7 +90,7 @@ class ServiceUnitTest {
         Files.createDirectories(defaults.getParent());
         Files.writeString(
                 defaults, "# f\u00fcr\nJAVA_HOME=/opt/java\n", StandardCharsets.ISO_8859_1);
-        Files.setPosixFilePermissions(defaults, PosixFilePermissions.fromString("rw-------"));
+        Files.setPosixFilePermissions(defaults, PosixFilePermissions.fromString("rw-r--r--"));
 
         assertEquals("", unit.options());
         unit.setOptions("--metrics=9100");
