@@ -13,9 +13,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.backup.BackupRecord;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -52,6 +55,26 @@ class DbCommandTest {
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)));
         assertEquals(new CommandRun(0, backup + ": intact\n", ""), check);
+    }
+
+    @Test
+    void shouldRecordADailyExportButHideNoFailedNodeBackup() throws Exception {
+        Path file = dir.resolve("backup.json");
+        String option = "--record=" + file;
+        long inThreeDays = Instant.now().plus(Duration.ofDays(3)).getEpochSecond();
+
+        db("backup", option, dir.resolve("missing/a.db").toString());
+        String failed = BackupRecord.read(file).orElseThrow().warning(inThreeDays).orElseThrow();
+        assertTrue(failed.contains("no backup of this node has succeeded"), failed);
+
+        db("backup", option, dir.resolve("b.db").toString());
+        String old = BackupRecord.read(file).orElseThrow().warning(inThreeDays).orElseThrow();
+        assertTrue(old.contains("the last good backup"), old);
+
+        Files.delete(file);
+        BackupRecord ofNode = BackupRecord.begin(file, Instant.EPOCH, Duration.ofDays(8));
+        assertEquals(0, db("backup", option, dir.resolve("c.db").toString()).status());
+        assertEquals(ofNode, BackupRecord.read(file).orElseThrow());
     }
 
     @Test

@@ -18,7 +18,8 @@ import org.jpmxcfs.log.util.Plural;
  * @param sinceTime when the first of them was tried, in seconds since 1970
  * @param goodTime when the last good one was made; null for none yet
  * @param warnAfterSeconds age from which on monitoring warns
- * @param machine random name of this machine, by which it knows its own archives
+ * @param machine random name of this machine, by which it knows its own archives; null if it has
+ *     made only exports
  * @param sharedDirectory where another machine keeps archives under the same node name; null for
  *     none
  */
@@ -29,6 +30,8 @@ public record BackupRecord(
         String machine,
         String sharedDirectory) {
     public static final Path OF_SYSTEM = Path.of("/var/lib/jpmxcfs/backup.json");
+
+    private static final Duration EXPORT_AGE_MAX = Duration.ofDays(2);
 
     /** Reads the record; empty if there is none or this user may not read it. */
     public static Optional<BackupRecord> read(Path file) {
@@ -54,6 +57,22 @@ public record BackupRecord(
                         before.sharedDirectory);
         write(file, record);
         return record;
+    }
+
+    /**
+     * Begins a daily export. Empty if the record is that of {@code node backup}, whose failures a
+     * good export must not hide. Only the first call writes, so a full disk stops no later export.
+     */
+    public static Optional<BackupRecord> beginExport(Path file, Instant now) throws IOException {
+        Optional<BackupRecord> before = read(file);
+        if (before.isPresent()) {
+            return before.filter(record -> record.machine == null);
+        }
+        BackupRecord first =
+                new BackupRecord(
+                        now.getEpochSecond(), null, EXPORT_AGE_MAX.toSeconds(), null, null);
+        write(file, first);
+        return Optional.of(first);
     }
 
     /** The backup that began at this time is good; {@code shared} may be null. */

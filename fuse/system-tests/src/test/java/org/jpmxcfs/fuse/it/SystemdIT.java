@@ -141,6 +141,7 @@ class SystemdIT {
             run("systemctl", "start", "jpmxcfs-backup.service").requireSuccess();
         }
         assertEquals(1, run("ls", "/var/kept").out().lines().count());
+        run("grep", "-E", "goodTime\" ?: ?[0-9]", "/var/lib/jpmxcfs/backup.json").requireSuccess();
     }
 
     // Links need sockets, and a member writes a copy of corosync.conf: both under the unit's

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jpmxcfs.fuse.backup.BackupRecord;
 import org.jpmxcfs.fuse.backup.BackupTarget;
 import org.jpmxcfs.fuse.backup.ReadableDatabase;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
@@ -60,7 +61,7 @@ public final class DbCommand extends CommandGroup {
     private static final long NEWEST = -1;
     private static final String FILE_DESCRIPTION =
             "The new file, mode 0600. It replaces an export of this tree; one of another tree is"
-                    + " kept as FILE.before-ID.";
+                    + " renamed.";
 
     /** A file that was written; {@code index} is null where its last entry is not known. */
     private record Written(String file, Long index, long fileBytes) {}
@@ -79,12 +80,20 @@ public final class DbCommand extends CommandGroup {
             footer = "  jpmxcfs db backup /root/backup.db")
     void backup(
             @Mixin NodeDirOption dataDir,
+            // The daily timer names the file that 'health' reads.
+            @Option(names = "--record", paramLabel = "FILE", hidden = true) Path recordFile,
             @Parameters(paramLabel = "FILE", description = FILE_DESCRIPTION) Path file,
             @Mixin JsonOption json)
             throws IOException {
+        Instant now = Instant.now();
+        Optional<BackupRecord> record =
+                recordFile == null ? Optional.empty() : BackupRecord.beginExport(recordFile, now);
         DataDirectory data = dataDir.withDatabase();
         Path target = OutputFile.ofDatabase(file, data);
         Long reached = writeExport(target, copy -> write(data, copy, err())).orElse(null);
+        if (record.isPresent()) {
+            record.get().end(recordFile, now, null);
+        }
         long bytes = Files.size(target);
         String extent = reached == null ? "" : " up to entry " + reached;
         json.text().printf("%s: written%s, %s%n", target, extent, Facts.size(bytes));
