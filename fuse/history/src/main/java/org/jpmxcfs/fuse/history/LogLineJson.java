@@ -17,12 +17,9 @@ import org.jpmxcfs.transport.ipc.LogText;
 public final class LogLineJson {
     private LogLineJson() {}
 
-    /** With masks in the line by which Proxmox announces an edit of a guest, and no address. */
-    public static ObjectNode withoutSecrets(LogLine line) {
-        String text = LateAuthor.withoutClient(line.text());
-        boolean isEdit = text.startsWith("update VM ");
-        return of(line).put(
-                        "msg", textOf(isEdit ? Disclosure.WITHOUT_SECRETS.ofRequest(text) : text));
+    /** Without the address of a client, for readers other than root. */
+    public static ObjectNode withoutClient(LogLine line) {
+        return of(line).put("msg", maskedText(LateAuthor.withoutClient(line.text())));
     }
 
     public static ObjectNode of(LogLine line) {
@@ -37,9 +34,14 @@ public final class LogLineJson {
                         .put("pid", line.pid())
                         .put("node", Names.toText(line.node()))
                         .put("user", textOf(line.user()))
-                        .put("msg", textOf(line.text()));
+                        .put("msg", maskedText(line.text()));
         LoggedAction.of(line).ifPresent(action -> put(json.putObject("action"), action));
         return json;
+    }
+
+    /** The text of a stored message, with masks in the place of its secrets. */
+    public static String maskedText(String stored) {
+        return Disclosure.WITHOUT_SECRETS.ofLogLine(textOf(stored));
     }
 
     /** The text of a stored message or user, whose client may have escaped characters. */

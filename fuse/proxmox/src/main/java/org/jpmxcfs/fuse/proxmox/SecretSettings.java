@@ -83,11 +83,11 @@ public final class SecretSettings {
             Pattern.compile(
                     "\\s*+(?<name>user:[^:]*):(?:[^:]*:){5}(?<comment>[^:]*):(?<keys>[^:]*)");
 
-    /** {@code name=}, {@code name: }, {@code "name":} or {@code --name }; a note escapes colons. */
+    /** {@code name=}, {@code name: }, {@code "name":} or {@code -name }; a note escapes colons. */
     private static final Pattern OPTION =
             Pattern.compile(
                     "(?<![\\w.-])(?=(?<name>[\\w.-]++))"
-                            + "(?:[\\w.-]++(?:=|: |%3A |\":)\\s*+|--[\\w.-]++ \\s*+(?!-))");
+                            + "(?:[\\w.-]++(?:=|: |%3A |\":)\\s*+|--?[\\w.-]++ \\s*+(?!-))");
 
     /** A secret may contain commas and spaces, so it ends only where the next option begins. */
     private static final Pattern NEXT_OPTION =

@@ -413,7 +413,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
                 Printable.name(line.node()),
                 Printable.name(line.tag()) + "[" + line.pid() + "]",
                 Printable.line(textOf(line.user())),
-                Printable.line(textOf(line.text())));
+                Printable.line(LogLineJson.maskedText(line.text())));
     }
 
     private static Instant timeOf(LogLine line) {

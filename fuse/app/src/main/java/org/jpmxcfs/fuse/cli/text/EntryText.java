@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
@@ -18,6 +19,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.LateAuthor;
 
 /** Formats an entry of the journal, as a line for people or as JSON. Contents are left out. */
 public final class EntryText {
@@ -140,13 +142,16 @@ public final class EntryText {
     }
 
     private static ObjectNode logFields(Mutation.LogMessage message) {
+        String text =
+                LateAuthor.editText(
+                        message.tag(), message.text(), Disclosure.WITHOUT_SECRETS::ofLogLine);
         return kind("log")
                 .put("priority", message.priority())
                 .put("pid", message.pid())
                 .put("logNode", Names.toText(message.node()))
                 .put("user", Names.toText(message.user()))
                 .put("tag", Names.toText(message.tag()))
-                .put("text", Names.toText(message.text()));
+                .put("text", Names.toText(text));
     }
 
     private static ObjectNode memberFields(Mutation.MembersChanged changed) {

@@ -223,7 +223,7 @@ final class Feed implements AutoCloseable {
             for (int i = newest.size() - 1; i >= 0; i--) { // oldest first
                 if (!watcher.log.contains(newest.get(i))) {
                     texts.computeIfAbsent(
-                            newest.get(i), line -> LogLineJson.withoutSecrets(line).toString());
+                            newest.get(i), line -> LogLineJson.withoutClient(line).toString());
                     watcher.stream.send("log", null, texts.get(newest.get(i)));
                 }
             }

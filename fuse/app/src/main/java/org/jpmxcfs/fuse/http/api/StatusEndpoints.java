@@ -58,7 +58,7 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
         ObjectNode answer = ApiJson.object();
         ArrayNode lines = answer.putArray("lines");
         for (LogLine line : context.log().apply(request.limit())) {
-            lines.add(LogLineJson.withoutSecrets(line));
+            lines.add(LogLineJson.withoutClient(line));
         }
         return ApiJson.answer(answer);
     }

@@ -27,6 +27,9 @@ public enum Disclosure {
     /** The parameters of a request that are no settings. */
     private static final Pattern OF_REQUEST = Pattern.compile("disk|force|revert|size|skiplock");
 
+    /** The id of a task ends with its user, whose token may have a name that looks secret. */
+    private static final Pattern TASK = Pattern.compile("\\w+ task UPID:\\S*");
+
     private final Audience audience;
 
     Disclosure(Audience audience) {
@@ -55,6 +58,13 @@ public enum Disclosure {
             parameter.region(parameter.end() - 1, masked.length()); // a value may be empty
         }
         return masked;
+    }
+
+    /** The text of a line of the cluster log, which may be a request. */
+    public String ofLogLine(String text) {
+        Matcher task = TASK.matcher(text);
+        int start = task.lookingAt() ? task.end() : 0;
+        return text.substring(0, start) + ofRequest(text.substring(start));
     }
 
     /** How many characters of a request are shown before the first masked one. */
