@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.sqlite.DatabaseFiles.Shape;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 
@@ -158,7 +159,9 @@ public final class Backups {
 
     /** The command, in quotes, that imports the tree of one database into another. */
     public static String importCommand(Path source, Path database) {
-        return "'jpmxcfs db import --data-dir " + database.getParent() + " " + source + "'";
+        return "'jpmxcfs db import --data-dir %s %s'"
+                .formatted(
+                        ShellWord.of(database.toAbsolutePath().getParent()), ShellWord.of(source));
     }
 
     /** Deletes a database and the files beside it, if they exist. */

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.Backups;
 
@@ -80,7 +81,7 @@ public final class OutputFile {
         if (!Files.isDirectory(directory)) {
             throw new UserException(
                     "%s: there is no directory %s; if it is on a share, mount that, otherwise make it with 'mkdir -p %s'"
-                            .formatted(file, directory, directory));
+                            .formatted(file, directory, ShellWord.of(directory)));
         }
         if (!Files.exists(file)) {
             return file;

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.git.CommitGraph.Commit;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
@@ -60,8 +61,8 @@ public final class GitPull {
         }
         if (GitCheckout.isShallow(git)) {
             throw new UserException(
-                    "%s is a shallow clone: deepen it with 'git -C %1$s fetch --unshallow', then run this again"
-                            .formatted(directory));
+                    "%s is a shallow clone: deepen it with 'git -C %s fetch --unshallow', then run this again"
+                            .formatted(directory, ShellWord.of(directory)));
         }
         GitCheckout.requireMerged(git);
         if (git.commit("MERGE_HEAD").isPresent()) {

@@ -121,6 +121,14 @@ class ConfigCheckTest {
     }
 
     @Test
+    void shouldQuoteTheNameOfANodeInItsAdvice() throws Exception {
+        assertEquals(
+                List.of(
+                        "nodes/no such;x: is no member of the cluster; if it is gone permanently, run 'jpmxcfs node remove no\\ such\\;x'"),
+                lines(Map.of("nodes/no such;x/config", "")));
+    }
+
+    @Test
     void shouldFindNodesAndRulesThatDoNotFit() throws Exception {
         String conf = ProxmoxCluster.files().get("corosync.conf");
         assertEquals(

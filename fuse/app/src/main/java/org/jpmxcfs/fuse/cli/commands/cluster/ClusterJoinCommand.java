@@ -40,6 +40,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
@@ -181,8 +182,8 @@ final class ClusterJoinCommand extends PrintingCommand {
         }
         if (Files.exists(aside)) {
             out.printf(
-                    "backed up the old tree and its history in %s; to browse the backup:%n  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%1$s%n",
-                    aside);
+                    "backed up the old tree and its history in %s; to browse the backup:%n  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%s%n",
+                    aside, ShellWord.of(aside));
         }
         out.println(
                 "%s is now in cluster %s: id %s, address %s, port %d; start the node with %s to receive the cluster's tree"
@@ -273,10 +274,13 @@ final class ClusterJoinCommand extends PrintingCommand {
             inherited = inherited(data, stopped.tree(), given);
             Optional<String> renamed = new OtherNodes(stopped.tree(), name).formerName();
             if (renamed.isPresent() && inherited.origin() != Origin.SAME_CLUSTER) {
-                String former = Printable.name(renamed.get());
+                String former = renamed.get();
                 throw new UserException(
-                        "all guests in this node's tree belong to node %s: if this host was renamed, run 'jpmxcfs node rename %1$s %s' first; if not, join without the guests by adding --replace"
-                                .formatted(former, given.node()));
+                        "all guests in this node's tree belong to node %s: if this host was renamed, run 'jpmxcfs node rename %s %s' first; if not, join without the guests by adding --replace"
+                                .formatted(
+                                        Printable.name(former),
+                                        ShellWord.ofTree(former),
+                                        given.node()));
             }
             if (stopped.files().list("").stream().allMatch(ClusterIdFile.PATH::equals)) {
                 return Brought.NOTHING;
