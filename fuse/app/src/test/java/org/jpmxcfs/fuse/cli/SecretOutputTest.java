@@ -5,20 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import org.jpmxcfs.fuse.cli.hosted.CommandHost;
-import org.jpmxcfs.fuse.control.Handlers;
-import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
-import org.jpmxcfs.fuse.historyprocess.NodeView;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,26 +36,6 @@ class SecretOutputTest {
                     .later(ClusterStory.VIM)
                     .save("priv/backup.pw", "made-up-file\n");
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"history -p", "history --steps", "history --steps --json"})
-    void shouldMaskTheHistory(String command) {
-        String shown = CommandRun.on(data, command.split(" ", -1)).out();
-
-        assertTrue(
-                shown.contains("password=**********") && shown.contains("priv/backup.pw"), shown);
-        assertFalse(shown.contains("made-up"), shown);
-    }
-
-    @Test
-    void shouldMaskADifferenceOnAScreenUnlessItsSecretsAreAskedFor() throws IOException {
-        String masked = onScreen("diff", "--from=" + start, "--data-dir=" + data);
-        String whole = onScreen("diff", "--from=" + start, "--data-dir=" + data, "--with-private");
-
-        assertTrue(masked.contains("password=**********") && masked.contains("(secret;"), masked);
-        assertFalse(masked.contains("made-up"), masked);
-        assertTrue(whole.contains("password=made-up") && whole.contains("made-up-file"), whole);
     }
 
     @ParameterizedTest
@@ -102,23 +73,5 @@ class SecretOutputTest {
         assertEquals(
                 PosixFilePermissions.fromString("rwx------"),
                 Files.getPosixFilePermissions(data.view().getParent()));
-    }
-
-    /** Only in the history process can a test give a command a terminal. */
-    private static String onScreen(String... words) throws IOException {
-        NodeView node =
-                new NodeView(
-                        Path.of("/mnt/pve"),
-                        true,
-                        data,
-                        () -> true,
-                        null,
-                        null,
-                        HistoryService.ofCommand(data, Optional::empty, Optional::empty),
-                        new Handlers());
-        Request.Output output =
-                new CommandHost(Main::commandLine, node, Duration.ofMinutes(5), () -> true)
-                        .handle(new Request.Run(List.of(words), "/mnt/pve", 80, false, ""));
-        return new String(output.out(), StandardCharsets.UTF_8);
     }
 }

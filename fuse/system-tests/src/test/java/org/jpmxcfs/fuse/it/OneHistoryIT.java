@@ -33,7 +33,7 @@ import org.jpmxcfs.fuse.cli.options.NodeHistory;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.history.mail.DigestText;
+import org.jpmxcfs.fuse.history.mail.SentMail;
 import org.jpmxcfs.fuse.history.syslog.LogServer;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.it.RandomGuests.Row;
@@ -153,7 +153,8 @@ class OneHistoryIT {
         assertEquals(expected, ofWatch(), "watch");
         assertEquals(expected, ofWebUi(), "web UI");
         assertEquals(expected, ofTab(), "tab");
-        assertEquals(expected, ofLines(DigestText.of(NodeHistory.of(data)).stream()), "mail");
+        SentMail mail = new SentMail(NodeHistory.of(data), daemon.beside(""));
+        assertEquals(expected, ofLines(mail.daily(List.of()).lines()), "mail");
         assertEquals(
                 expected,
                 awaitAll(() -> ofMessages(server.messages().stream().skip(sentCount))),

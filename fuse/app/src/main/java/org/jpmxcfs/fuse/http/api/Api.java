@@ -6,6 +6,8 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jpmxcfs.fuse.http.Pages;
 import org.jpmxcfs.fuse.http.WebRequest;
 import org.jpmxcfs.fuse.http.WebResponse;
@@ -23,11 +25,41 @@ public final class Api implements Pages, AutoCloseable {
 
     private static final String SESSION = "/session";
 
+    private static final Map<String, Endpoint> READING =
+            Map.ofEntries(
+                    Map.entry("/openapi.json", (api, request) -> description()),
+                    Map.entry(
+                            "/check",
+                            (api, request) -> ApiJson.answer(api.context.findings().get())),
+                    Map.entry("/status", (api, request) -> api.status.status(request)),
+                    Map.entry("/health", (api, request) -> api.status.health(request)),
+                    Map.entry("/members", (api, request) -> api.status.members(request)),
+                    Map.entry("/log", (api, request) -> api.status.log(request)),
+                    Map.entry("/guests", (api, request) -> api.status.guests(request)),
+                    Map.entry("/tree", (api, request) -> api.tree.tree(request)),
+                    Map.entry("/file", (api, request) -> api.tree.file(request)),
+                    Map.entry("/history", (api, request) -> api.history.history(request)),
+                    Map.entry("/changes", (api, request) -> api.view.changes(request)),
+                    Map.entry("/blame", (api, request) -> api.view.blame(request)),
+                    Map.entry("/compare", (api, request) -> api.history.compare(request)),
+                    Map.entry("/watch", (api, request) -> api.history.watch(request)),
+                    Map.entry("/guests/moves", (api, request) -> api.history.moves(request)),
+                    Map.entry("/samples", (api, request) -> api.samples.answer(request)));
+
+    private static final Map<String, Endpoint> CHANGING =
+            Map.ofEntries(
+                    Map.entry("/restore", (api, request) -> api.changes.restore(request)),
+                    Map.entry("/undo", (api, request) -> api.undo.undo(request)),
+                    Map.entry("/trial", (api, request) -> api.changes.endTrial(request)));
+
     private final Authenticator authenticator;
     private final ApiContext context;
-    private final Map<String, Endpoint> reading;
-    private final Map<String, Endpoint> changing;
-
+    private final StatusEndpoints status;
+    private final TreeEndpoints tree;
+    private final HistoryEndpoints history;
+    private final ViewEndpoints view;
+    private final ChangeEndpoints changes;
+    private final UndoEndpoint undo;
     private final Feed feed;
     private final GuestNames guestNames;
     private final PlotSamples samples;
@@ -42,47 +74,30 @@ public final class Api implements Pages, AutoCloseable {
     @FunctionalInterface
     private interface Endpoint {
         /** A {@link Problem} is one that the client can correct. */
-        WebResponse answer(ApiRequest request) throws IOException;
+        WebResponse answer(Api api, ApiRequest request) throws IOException;
     }
 
     public Api(ApiContext context, Authenticator authenticator) {
         this.authenticator = authenticator;
         this.context = context;
         guestNames = new GuestNames();
-        StatusEndpoints status = new StatusEndpoints(context, guestNames);
+        status = new StatusEndpoints(context, guestNames);
         feed = new Feed(context, authenticator);
         samples = new PlotSamples(context);
-        TreeEndpoints tree = new TreeEndpoints(context, guestNames);
-        HistoryEndpoints history = new HistoryEndpoints(context, feed);
-        ViewEndpoints view = new ViewEndpoints(context);
-        reading =
-                Map.ofEntries(
-                        Map.entry("/openapi.json", request -> description()),
-                        Map.entry("/status", status::status),
-                        Map.entry("/health", status::health),
-                        Map.entry("/members", status::members),
-                        Map.entry("/check", request -> ApiJson.answer(context.findings().get())),
-                        Map.entry("/log", status::log),
-                        Map.entry("/guests", status::guests),
-                        Map.entry("/tree", tree::tree),
-                        Map.entry("/file", tree::file),
-                        Map.entry("/history", history::history),
-                        Map.entry("/changes", view::changes),
-                        Map.entry("/blame", view::blame),
-                        Map.entry("/compare", history::compare),
-                        Map.entry("/watch", history::watch),
-                        Map.entry("/guests/moves", history::moves),
-                        Map.entry("/samples", samples::answer));
-        ChangeEndpoints changes = new ChangeEndpoints(context);
-        changing =
-                Map.of(
-                        "/restore",
-                        changes::restore,
-                        "/undo",
-                        new UndoEndpoint(context)::undo,
-                        "/trial",
-                        changes::endTrial);
+        tree = new TreeEndpoints(context, guestNames);
+        history = new HistoryEndpoints(context, feed);
+        view = new ViewEndpoints(context);
+        changes = new ChangeEndpoints(context);
+        undo = new UndoEndpoint(context);
         clockwork.startAfter(PlotSamples.INTERVAL.toNanos());
+    }
+
+    /** The paths of all routes, below {@link #ROOT}. */
+    public static SortedSet<String> paths() {
+        SortedSet<String> paths = new TreeSet<>(READING.keySet());
+        paths.addAll(CHANGING.keySet());
+        paths.add(SESSION);
+        return paths;
     }
 
     private long tick() {
@@ -134,7 +149,7 @@ public final class Api implements Pages, AutoCloseable {
         }
         ApiRequest request = new ApiRequest(webRequest, admission.caller());
         if (webRequest.isReading()) {
-            return reading.get(path).answer(request);
+            return READING.get(path).answer(this, request);
         }
         if (request.caller().isReadOnly()) {
             throw Problem.of(403, "a read-only token changes nothing");
@@ -143,16 +158,16 @@ public final class Api implements Pages, AutoCloseable {
         if (unusable.isPresent()) {
             throw Problem.of(503, unusable.get()); // also for a preview, which may run pvesh
         }
-        return changing.get(path).answer(request);
+        return CHANGING.get(path).answer(this, request);
     }
 
     private void requireSupported(String method, String path) throws Problem {
         String allowed =
                 path.equals(SESSION)
                         ? "GET, HEAD, POST, DELETE"
-                        : reading.containsKey(path)
+                        : READING.containsKey(path)
                                 ? "GET, HEAD"
-                                : changing.containsKey(path) ? "POST" : null;
+                                : CHANGING.containsKey(path) ? "POST" : null;
         if (allowed == null) {
             throw Problem.of(404, "not found; /api/v1/openapi.json lists all paths");
         }
