@@ -144,6 +144,7 @@ final class CommandCrashIT extends CrashTests {
     /** The backup of another machine is kept. */
     private static void writeOlderBackup(CrashMachine machine) throws Exception {
         NodeSteps.runOnce(machine, "saved.cfg");
+        Files.createDirectories(machine.file(BACKUP).getParent());
         writeOnMachine(machine, MACHINE_ID, "another\n");
         replaceBackup(machine);
         Files.copy(machine.file(BACKUP), machine.outside("older"));
