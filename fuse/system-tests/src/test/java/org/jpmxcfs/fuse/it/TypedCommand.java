@@ -27,8 +27,8 @@ public record TypedCommand(int status, String shown) {
         try (Reader screen = process.inputReader(StandardCharsets.UTF_8);
                 Writer keyboard = process.outputWriter(StandardCharsets.UTF_8)) {
             for (int next = screen.read(); next >= 0; next = screen.read()) {
-                String text = shown.append((char) next).toString();
-                if (text.endsWith(QUESTION_END) || text.endsWith(TOKEN_PROMPT)) {
+                shown.append((char) next);
+                if (endsWith(shown, QUESTION_END) || endsWith(shown, TOKEN_PROMPT)) {
                     keyboard.append(answer).append('\n').flush();
                 }
             }
@@ -36,6 +36,11 @@ public record TypedCommand(int status, String shown) {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    /** Copies nothing, because it runs for each character of a long output. */
+    private static boolean endsWith(StringBuilder text, String end) {
+        return text.indexOf(end, text.length() - end.length()) >= 0;
     }
 
     public boolean hasAsked() {
