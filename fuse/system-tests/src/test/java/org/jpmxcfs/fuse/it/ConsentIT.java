@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.cli.Main;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DamagedFiles;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.StrayFiles;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -156,6 +157,12 @@ class ConsentIT {
     private void changeCluster() throws Exception {
         Files.delete(daemon.mount(GUEST));
         refuses("node adopt --from=BESIDE/export.db MOUNT ROOT");
+        DataDirectory data = new DataDirectory(daemon.data());
+        NodeRecord.Adoption pending = new NodeRecord.Adoption("before", true, Map.of(), Set.of());
+        NodeRecord.change(data, now -> now.withAdoption(pending));
+        proceeds("node adopt --forget --dry-run MOUNT");
+        assertEquals(pending, NodeRecord.of(data).adoption());
+        proceeds("node adopt --forget MOUNT");
         refuses("node rename node1 berlin DATA ROOT");
         refuses("cluster switch-engine corosync MOUNT");
         refuses("cluster set-addresses node1=127.0.0.2 MOUNT");

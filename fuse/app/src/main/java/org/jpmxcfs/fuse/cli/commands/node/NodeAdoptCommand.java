@@ -87,7 +87,9 @@ final class NodeAdoptCommand extends PrintingCommand {
         LiveMount mount = mountOption.find();
         NodeRecord record = NodeRecord.of(mount.data());
         if (isForgotten) {
-            end(mount);
+            if (!options.isDryRun()) {
+                end(mount);
+            }
             return;
         }
         Map<Long, Long> ids = renumber.ids();
