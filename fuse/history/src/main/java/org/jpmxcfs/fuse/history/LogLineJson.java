@@ -19,10 +19,11 @@ public final class LogLineJson {
 
     /** Without the address of a client, for readers other than root. */
     public static ObjectNode withoutClient(LogLine line) {
-        return of(line).put("msg", maskedText(LateAuthor.withoutClient(line.text())));
+        return of(line, maskedText(LateAuthor.withoutClient(line.text())));
     }
 
-    public static ObjectNode of(LogLine line) {
+    /** A line with its message as the reader may see it. */
+    public static ObjectNode of(LogLine line, String message) {
         ObjectNode json =
                 JsonNodeFactory.instance
                         .objectNode()
@@ -34,7 +35,7 @@ public final class LogLineJson {
                         .put("pid", line.pid())
                         .put("node", Names.toText(line.node()))
                         .put("user", textOf(line.user()))
-                        .put("msg", maskedText(line.text()));
+                        .put("msg", message);
         LoggedAction.of(line).ifPresent(action -> put(json.putObject("action"), action));
         return json;
     }

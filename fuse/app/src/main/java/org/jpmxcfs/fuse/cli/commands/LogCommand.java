@@ -154,6 +154,9 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
                             + " Run it as the user of the daemon.")
     private String added;
 
+    @Option(names = "--with-private", description = "Also show the passwords in messages.")
+    private boolean withPrivate;
+
     private final Terminal terminal = Terminal.ofOutput();
     private final TextTable table = new TextTable(6);
     private final Set<String> seenNodes = new TreeSet<>(); // of the searched lines
@@ -399,8 +402,15 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         return !out.checkError();
     }
 
-    private static String json(LogLine line) {
-        String json = LogLineJson.of(line).put("time", Facts.jsonTime(timeOf(line))).toString();
+    private String messageOf(LogLine line) {
+        return withPrivate ? textOf(line.text()) : LogLineJson.maskedText(line.text());
+    }
+
+    private String json(LogLine line) {
+        String json =
+                LogLineJson.of(line, messageOf(line))
+                        .put("time", Facts.jsonTime(timeOf(line)))
+                        .toString();
         return HIGH_CONTROL
                 .matcher(json)
                 .replaceAll(control -> "\\\\u%04x".formatted((int) control.group().charAt(0)));
@@ -413,7 +423,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
                 Printable.name(line.node()),
                 Printable.name(line.tag()) + "[" + line.pid() + "]",
                 Printable.line(textOf(line.user())),
-                Printable.line(LogLineJson.maskedText(line.text())));
+                Printable.line(messageOf(line)));
     }
 
     private static Instant timeOf(LogLine line) {

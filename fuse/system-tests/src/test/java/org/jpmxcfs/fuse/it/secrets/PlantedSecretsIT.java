@@ -101,6 +101,7 @@ class PlantedSecretsIT {
             watch --from=1                                          => plainGuest2
             watch --from=1 --steps --all                            => priv/token.cfg
             log                                                     => plainInLog
+            log --with-private                                      => hushInLog1
             log 100                                                 => plainGuest2
             journal dump                                            => plainGuest2
             journal tail -n 1000                                    => plainGuest2
