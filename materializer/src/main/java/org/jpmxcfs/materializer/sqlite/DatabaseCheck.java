@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -67,9 +68,33 @@ public final class DatabaseCheck {
             for (String definition : Schema.strings(connection, SELECT_DEFINITIONS)) {
                 SqliteConnections.execute(memory, definition);
             }
+            Schema.Kind kind = Schema.kind(connection);
+            if (kind == Schema.Kind.PMXCFS || kind == Schema.Kind.OURS) {
+                copyRows(connection, memory, "tree", "inode = 0");
+            }
+            if (kind == Schema.Kind.OURS) {
+                copyRows(connection, memory, "jpmxcfs_state", "true");
+            }
         } catch (SQLException e) {
             findings.add(Finding.damage("a table's definition is wrong: " + e.getMessage()));
         }
+    }
+
+    /** Lets the constraints of a table judge its rows, as {@link Schema#tryWriting} does. */
+    private static void copyRows(Connection from, Connection to, String table, String condition)
+            throws SQLException {
+        Schema.forEachRow(
+                from,
+                "SELECT * FROM %s WHERE %s".formatted(table, condition),
+                row -> {
+                    Object[] values = new Object[row.getMetaData().getColumnCount()];
+                    for (int i = 0; i < values.length; i++) {
+                        values[i] = row.getObject(i + 1);
+                    }
+                    String marks = String.join(", ", Collections.nCopies(values.length, "?"));
+                    SqliteConnections.execute(
+                            to, "INSERT INTO %s VALUES (%s)".formatted(table, marks), values);
+                });
     }
 
     private void checkTables(Connection connection) throws SQLException {

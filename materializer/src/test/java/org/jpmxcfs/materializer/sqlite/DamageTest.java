@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DamageTest {
     private static final int FILES = 200;
@@ -42,9 +44,11 @@ class DamageTest {
                 content[1] = 'K';
                 tree.apply(new Entry(2 * i + 1, 0, 0, 0, 0, new Mutation.Create(at)));
                 tree.apply(new Entry(2 * i + 2, 0, 0, 0, 0, new Mutation.Write(at, 0, content)));
+                // The rows of one flush have no fixed order, and so the file no fixed layout.
+                Changes changes = tree.drainChanges();
+                store.flush(changes);
+                tree.flushed(changes);
             }
-            Changes changes = tree.drainChanges();
-            store.flush(changes);
         }
     }
 
@@ -139,18 +143,24 @@ class DamageTest {
         }
     }
 
-    @Test
-    void shouldFindADamagedConstraintThatWouldStopAStart() throws IOException {
+    @ParameterizedTest
+    @CsvSource({
+        "typeof(parent), typeof(pareft), no such column: pareft",
+        "typeof(mtime)=='integer', typeof(mtime)=='intmger', CHECK constraint failed",
+        "CHECK(id = 0), CHECK(id = 1), CHECK constraint failed"
+    })
+    void shouldFindADamagedConstraintThatWouldStopAStart(
+            String intact, String flipped, String finding) throws IOException {
         // given in each copy, as free space may hold an old one
         String bytes = Files.readString(file(), StandardCharsets.ISO_8859_1);
-        String damaged = bytes.replace("typeof(parent)", "typeof(pareft)");
+        String damaged = bytes.replace(intact, flipped);
         Files.writeString(file(), damaged, StandardCharsets.ISO_8859_1);
 
         // when
         String findings = DatabaseCheck.check(file()).toString();
 
         // then
-        assertTrue(findings.contains("no such column: pareft"), findings);
+        assertTrue(findings.contains(finding), findings);
         assertThrows(StoreException.class, this::open);
     }
 
