@@ -309,10 +309,7 @@ final class ChangeUndo {
     private static boolean gainsSecret(String path, Draft before, Draft after) throws IOException {
         Set<String> present = Set.copyOf(lines(before, path));
         return lines(after, path).stream()
-                .anyMatch(
-                        line ->
-                                !present.contains(line)
-                                        && !SecretSettings.placesIn(line).isEmpty());
+                .anyMatch(line -> !present.contains(line) && SecretSettings.hasSecret(line));
     }
 
     private static List<String> lines(Draft draft, String path) throws IOException {
