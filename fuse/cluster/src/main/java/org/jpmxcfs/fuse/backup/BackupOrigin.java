@@ -22,7 +22,7 @@ import org.jpmxcfs.materializer.tree.Tree;
  * @param id a hash that differs for another tree, and for a backup also for another node or machine
  */
 record BackupOrigin(String id, boolean hasGuests) {
-    /** Each installation creates these files anew. An older pmxcfs has only the second. */
+    /** These files are unique to an installation. An older pmxcfs has only the CA certificate. */
     private static final List<String> IDENTIFYING = List.of(ClusterIdFile.PATH, "pve-root-ca.pem");
 
     private static final int ID_BYTES = 8;

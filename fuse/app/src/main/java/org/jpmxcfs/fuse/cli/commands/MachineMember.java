@@ -12,7 +12,7 @@ import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.node.NodeConfig;
 
-/** Tells the machine's own Raft member from a copy, which {@code --local} may take without harm. */
+/** Distinguishes the machine's own Raft member from a copy, on which {@code --local} is safe. */
 final class MachineMember {
     private static final NodeState IN_CLUSTER = new NodeState.Member(false);
 

@@ -73,7 +73,7 @@ final class ObservedTree implements AutoCloseable {
     private final Deque<Pending> ahead = new ArrayDeque<>(); // read before they could be applied
     private String gap; // why the tree may differ from the database; null while it does not
 
-    private MissedWrites missed; // null unless no ordinary change has followed a planned stop yet
+    private MissedWrites missed; // non-null from a planned stop to the next ordinary change
 
     private record Pending(Commit commit, Arrival arrival) {}
 
