@@ -39,6 +39,9 @@ public final class Daemon implements AutoCloseable {
     /** Runs the command that follows it as the service does. */
     public static final Path SERVICE_START = Checkout.FUSE.resolveSibling("bench/service/start.pl");
 
+    /** Part of each refusal that only says that the history process is slow. */
+    private static final String LATE_ANSWER = "not answer";
+
     /** Commands that the launcher takes part in, or that look for processes with open files. */
     private static final Set<String> OF_ITS_OWN =
             Set.of("mount", "umount", "status", "health", "check", "service");
@@ -387,6 +390,29 @@ public final class Daemon implements AutoCloseable {
                         ? foreground.pid() // the launcher became the daemon
                         : status().daemon().processId();
         return ProcessHandle.of(pid).orElseThrow();
+    }
+
+    /**
+     * Sends a request of the History tab. The daemon refuses one that takes two seconds, as it may
+     * on a busy machine. It is then repeated, as the tab repeats it.
+     */
+    public <R extends Record> R askAsTab(Request<R> request) {
+        List<R> answers = new ArrayList<>();
+        Until.holds(
+                "an answer to " + request,
+                () -> {
+                    try {
+                        return answers.add(ControlClient.ask(mount, request));
+                    } catch (StartingException starting) {
+                        return false;
+                    } catch (RefusedException refused) {
+                        if (refused.reason().contains(LATE_ANSWER)) {
+                            return false;
+                        }
+                        throw refused;
+                    }
+                });
+        return answers.get(0);
     }
 
     /** Waits until its history process has answered a command, which starts it. */

@@ -28,10 +28,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
-import org.jpmxcfs.fuse.control.Request;
-import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.mail.SentMail;
 import org.jpmxcfs.fuse.history.syslog.LogServer;
@@ -221,10 +218,10 @@ class OneHistoryIT {
                         "root@pam",
                         Map.of("/", privileges, "/vms/0", privileges, "/vms/103", privileges));
         TabChanges page =
-                askAsTab(
+                daemon.askAsTab(
                         new TabRequests.ListChanges(
                                 root, new TabQuery(0, "", "", "", 0, 0, 0, false, 200), List.of()));
-        TabBlame blame = askAsTab(new TabRequests.ListBlame(root, 103));
+        TabBlame blame = daemon.askAsTab(new TabRequests.ListBlame(root, 103));
         // What came with a redacted version has no known change; the guest's node always has one.
         String placedBy =
                 blame.settings().stream()
@@ -240,21 +237,6 @@ class OneHistoryIT {
                 .map(row -> new Row(row.number(), row.user(), row.object()))
                 .sorted(Comparator.comparingLong(Row::number))
                 .toList();
-    }
-
-    /** Repeats a request while the history process is starting, as the tab does. */
-    private <R extends Record> R askAsTab(Request<R> request) {
-        List<R> answers = new ArrayList<>();
-        Until.holds(
-                "the history process has started",
-                () -> {
-                    try {
-                        return answers.add(LiveMount.at(daemon.mount()).ask(request));
-                    } catch (StartingException starting) {
-                        return false;
-                    }
-                });
-        return answers.get(0);
     }
 
     private List<Row> ofWatch() throws Exception {

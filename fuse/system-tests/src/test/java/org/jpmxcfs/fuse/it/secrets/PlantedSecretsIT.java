@@ -358,7 +358,7 @@ class PlantedSecretsIT {
         for (Map.Entry<Request<?>, String> asked : controls.entrySet()) {
             check(
                     new Row(asked.getKey().getClass().getSimpleName(), asked.getValue()),
-                    LiveMount.at(node.mount()).ask(asked.getKey()).toString());
+                    node.askAsTab(asked.getKey()).toString());
         }
 
         assertEquals(
