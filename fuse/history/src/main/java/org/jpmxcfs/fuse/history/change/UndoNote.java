@@ -56,7 +56,7 @@ public record UndoNote(
         List<Integer> edits,
         UndoneChanges undone) {
 
-    private static final String DIRECTORY = TreePaths.OWN + "/undo";
+    public static final String DIRECTORY = TreePaths.OWN + "/undo";
 
     /** Earlier releases would take the user of such a note for an author. */
     private static final String TAB_DIRECTORY = DIRECTORY + "/tab";

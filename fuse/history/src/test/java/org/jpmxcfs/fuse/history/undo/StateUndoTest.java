@@ -139,6 +139,14 @@ class StateUndoTest {
         assertEquals(List.of(UNKNOWN), paths(bench.restoration(UNKNOWN, start, true)));
     }
 
+    @Test
+    void shouldNotRestoreTheNoteOfAnUndo() throws IOException {
+        long duringUndo = bench.undo(bench.save("datacenter.cfg", "keyboard: fr\n"));
+        bench.save("datacenter.cfg", "keyboard: it\n");
+
+        assertEquals(List.of("datacenter.cfg"), paths(bench.restoration("", duringUndo, false)));
+    }
+
     private Author by(String program) {
         return new Author(0, Author.NO_LOGIN, ++pid, program);
     }

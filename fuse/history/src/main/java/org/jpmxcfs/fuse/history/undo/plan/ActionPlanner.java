@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
@@ -547,7 +548,10 @@ final class ActionPlanner {
 
     /** Whether a path holds locks or the state of an operation in progress. It is left alone. */
     private static boolean isUnderway(String path) {
-        return path.equals(TreePaths.LOCKS) || path.equals(TRIAL) || path.startsWith(SWITCHOVER);
+        return path.equals(TreePaths.LOCKS)
+                || path.equals(TRIAL)
+                || path.equals(UndoNote.DIRECTORY)
+                || path.startsWith(SWITCHOVER);
     }
 
     private static String below(String directory, String name) {
