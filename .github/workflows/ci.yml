@@ -1,4 +1,4 @@
-# All steps are in .ci/run and .ci/release, which also work on any fresh Debian.
+# All steps are in .ci/run and .ci/release. But for the job lint, they also work on any fresh Debian.
 # The runner's image is fixed, because the tests use its kernel. Maven's cache is in /root, whatever HOME says.
 name: ci
 
@@ -15,6 +15,27 @@ permissions:
   contents: read
 
 jobs:
+  lint:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container:
+      image: debian:13
+    steps:
+      - run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git libatomic1 openjdk-25-jdk-headless maven
+      - uses: actions/checkout@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ github.job }}-${{ hashFiles('pom.xml', '*/pom.xml', 'fuse/*/pom.xml', '.ci/*') }}
+          restore-keys: maven-${{ github.job }}-
+      - run: .ci/run lint
+
   unit:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -166,7 +187,7 @@ jobs:
 
   release:
     if: startsWith(github.ref, 'refs/tags/')
-    needs: [unit, system, unusual, benchmarks, long]
+    needs: [lint, unit, system, unusual, benchmarks, long]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

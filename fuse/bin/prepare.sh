@@ -229,9 +229,19 @@ maven_errors() {
     grep -m 12 '^\[ERROR\]' "$1" | grep -v -e 'Help 1' -e 'Re-run Maven' -e 'To see the full' -e '^\[ERROR\] *$' >&2 || true
 }
 
+# The build needs Maven 3.10. An older one, such as Debian's, downloads that into target/, and it goes on the PATH.
+# Call this in the root of the checkout.
+provide_maven() {
+    local version=3.10.3
+    [[ $(mvn -B --version) =~ Apache\ Maven\ 3\.[0-9]\. ]] || return 0
+    mvn -B -q -N dependency:unpack -Dartifact="org.apache.maven:apache-maven:$version:tar.gz:bin" \
+        -DoutputDirectory=target >&2 || return
+    PATH=$PWD/target/apache-maven-$version/bin:$PATH
+}
+
 # Java reads the path of the checkout by the locale, and the user's locale may not be installed.
 run_maven() {
-    (cd "$root" && JAVA_HOME=$java_home LC_ALL=C.UTF-8 mvn -B "$@" 2>&1 </dev/null)
+    (cd "$root" && export JAVA_HOME=$java_home LC_ALL=C.UTF-8 && provide_maven && mvn -B "$@") 2>&1 </dev/null
 }
 
 # Gives what root has written into the checkout of another user to that user, who could not build any more.

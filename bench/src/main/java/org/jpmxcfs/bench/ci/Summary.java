@@ -60,7 +60,7 @@ record Summary(Measurements measured, Budgets budgets, Optional<Baseline> baseli
             lines.add(row(Stream.concat(Stream.of(call.name()), call.cells().stream()).toList()));
         }
         lines.add("");
-        return lines;
+        return List.copyOf(lines);
     }
 
     private List<String> losses(Baseline other) {

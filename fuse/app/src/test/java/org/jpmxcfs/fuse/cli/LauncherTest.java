@@ -712,6 +712,20 @@ class LauncherTest {
     }
 
     @Test
+    void shouldDownloadMavenOnlyForAnOlderOne() throws Exception {
+        String script =
+                "mvn() { [[ $* == *--version ]] && echo 'Apache Maven %s' || echo download; };"
+                        + " cd /; PATH=/bin; provide_maven; echo $PATH";
+
+        assertEquals("/bin", bash(script.formatted("3.10.0")));
+        assertEquals("/bin", bash(script.formatted("4.0.0")));
+        for (String older : List.of("3.8.7", "3.9.9")) {
+            String said = bash(script.formatted(older));
+            assertTrue(said.matches("download\n/+target/apache-maven-3\\.10.*/bin:/bin"), said);
+        }
+    }
+
+    @Test
     void shouldListTheSlowestClassesFirst() throws Exception {
         // given
         String output =
