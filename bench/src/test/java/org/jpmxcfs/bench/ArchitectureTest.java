@@ -177,17 +177,13 @@ class ArchitectureTest {
         List<String> unread =
                 CLASSES.stream()
                         .flatMap(type -> type.getFields().stream())
-                        .filter(
-                                field ->
-                                        field.isAnnotatedWith(Option.class)
-                                                || field.isAnnotatedWith(Parameters.class))
-                        .filter(
-                                field ->
-                                        field.getAccessesToSelf().stream()
-                                                .noneMatch(
-                                                        access ->
-                                                                access.getAccessType()
-                                                                        == AccessType.GET))
+                        .filter(field ->
+                                field.isAnnotatedWith(Option.class)
+                                        || field.isAnnotatedWith(Parameters.class))
+                        .filter(field ->
+                                field.getAccessesToSelf().stream()
+                                        .noneMatch(
+                                                access -> access.getAccessType() == AccessType.GET))
                         .map(field -> field.getOwner().getSimpleName() + "." + field.getName())
                         .toList();
 

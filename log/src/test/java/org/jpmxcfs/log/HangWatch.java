@@ -93,14 +93,12 @@ public final class HangWatch implements TestExecutionListener {
                 "[ERROR] %s: hangs for %d s, so its JVM is ended\n"
                         .formatted(nameOf(test), time.toSeconds()));
         Thread.getAllStackTraces()
-                .forEach(
-                        (thread, stack) -> {
-                            text.append(
-                                    "\"%s\" %s\n".formatted(thread.getName(), thread.getState()));
-                            for (StackTraceElement frame : stack) {
-                                text.append("\tat ").append(frame).append('\n');
-                            }
-                        });
+                .forEach((thread, stack) -> {
+                    text.append("\"%s\" %s\n".formatted(thread.getName(), thread.getState()));
+                    for (StackTraceElement frame : stack) {
+                        text.append("\tat ").append(frame).append('\n');
+                    }
+                });
         // Surefire buffers System.err, and the halt would discard that buffer.
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8)
                 .print(text);

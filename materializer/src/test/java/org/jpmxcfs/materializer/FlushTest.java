@@ -107,11 +107,10 @@ class FlushTest {
         try (Workbench bench = bench(config)) {
             CountDownLatch isStuck = new CountDownLatch(1);
             CountDownLatch goesOn = new CountDownLatch(1);
-            bench.materializer.onFlush(
-                    nanos -> {
-                        isStuck.countDown();
-                        awaitUninterrupted(goesOn);
-                    });
+            bench.materializer.onFlush(nanos -> {
+                isStuck.countDown();
+                awaitUninterrupted(goesOn);
+            });
             bench.write("first", new byte[20 << 10]);
             isStuck.await();
 
@@ -167,10 +166,9 @@ class FlushTest {
     void shouldIgnoreAFailingFlushListener() throws IOException {
         // given
         try (Workbench bench = bench(Workbench.ON_DEMAND)) {
-            bench.materializer.onFlush(
-                    nanos -> {
-                        throw new IllegalStateException("test: deaf");
-                    });
+            bench.materializer.onFlush(nanos -> {
+                throw new IllegalStateException("test: deaf");
+            });
 
             // when
             bench.write("f", new byte[100]);

@@ -50,11 +50,10 @@ class FlushTimingTest {
         CountDownLatch isBusy = new CountDownLatch(1);
         CountDownLatch goesOn = new CountDownLatch(1);
         try (Workbench bench = bench(60_000)) {
-            bench.materializer.onFlush(
-                    nanos -> {
-                        isBusy.countDown();
-                        awaitUninterrupted(goesOn);
-                    });
+            bench.materializer.onFlush(nanos -> {
+                isBusy.countDown();
+                awaitUninterrupted(goesOn);
+            });
             bench.write("large", new byte[FULL_BYTES]);
             isBusy.await();
             long flushed = bench.materializer.flushedIndex();

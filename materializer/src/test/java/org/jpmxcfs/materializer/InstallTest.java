@@ -216,9 +216,8 @@ class InstallTest {
         Tree after = old.materializer.tree();
         before.watchedFiles()
                 .counts()
-                .forEach(
-                        (path, count) ->
-                                assertEquals(count + 1, after.watchedFiles().counts().get(path)));
+                .forEach((path, count) ->
+                        assertEquals(count + 1, after.watchedFiles().counts().get(path)));
         assertTrue(after.watchedFiles().version() > before.watchedFiles().version());
         assertTrue(after.guests().version() > guests);
         assertFalse(after.guests().list().isEmpty());

@@ -111,16 +111,11 @@ public final class CiBenchmarks implements Callable<Integer> {
             rounds.add(FollowerComparison.round(apps));
         }
         return Stream.of(Call.SAVE, Call.LOCK)
-                .map(
-                        call ->
-                                new PairedTimes(
-                                        call.name().toLowerCase(Locale.ROOT) + " on a follower",
-                                        rounds.stream()
-                                                .map(round -> round.get(0).get(call))
-                                                .toList(),
-                                        rounds.stream()
-                                                .map(round -> round.get(1).get(call))
-                                                .toList()))
+                .map(call ->
+                        new PairedTimes(
+                                call.name().toLowerCase(Locale.ROOT) + " on a follower",
+                                rounds.stream().map(round -> round.get(0).get(call)).toList(),
+                                rounds.stream().map(round -> round.get(1).get(call)).toList()))
                 .toList();
     }
 

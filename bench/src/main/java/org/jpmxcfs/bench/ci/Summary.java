@@ -68,13 +68,9 @@ record Summary(Measurements measured, Budgets budgets, Optional<Baseline> baseli
                         Stream.of(Stage.values()).map(stage -> times(stage, other)),
                         other.followerCalls().stream())
                 .filter(PairedTimes::isSlower)
-                .map(
-                        times ->
-                                "- **SLOWER:** %s takes more than %s times as long as in %s.\n"
-                                        .formatted(
-                                                times.name(),
-                                                PairedTimes.LOSS_MIN,
-                                                other.revision()))
+                .map(times ->
+                        "- **SLOWER:** %s takes more than %s times as long as in %s.\n"
+                                .formatted(times.name(), PairedTimes.LOSS_MIN, other.revision()))
                 .toList();
     }
 

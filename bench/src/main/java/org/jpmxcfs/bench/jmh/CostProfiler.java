@@ -32,13 +32,12 @@ public final class CostProfiler implements InternalProfiler {
     public List<ScalarResult> afterIteration(
             BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
         return lastIteration.entrySet().stream()
-                .map(
-                        cost ->
-                                new ScalarResult(
-                                        cost.getKey().key(),
-                                        cost.getValue(),
-                                        "#/op",
-                                        AggregationPolicy.AVG))
+                .map(cost ->
+                        new ScalarResult(
+                                cost.getKey().key(),
+                                cost.getValue(),
+                                "#/op",
+                                AggregationPolicy.AVG))
                 .toList();
     }
 }

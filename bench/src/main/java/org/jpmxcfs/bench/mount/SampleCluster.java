@@ -91,16 +91,16 @@ final class SampleCluster {
 
     private static String settings(int guest, int mebibytes) {
         return """
-                boot: order=scsi0;net0
-                cores: 2
-                memory: %2$d
-                name: guest-%1$d
-                net0: virtio=BC:24:11:00:%3$02X:%4$02X,bridge=vmbr0,firewall=1
-                ostype: l26
-                scsi0: disks:vm-%1$d-disk-0,iothread=1,size=32G
-                scsihw: virtio-scsi-single
-                smbios1: uuid=00000000-0000-4000-8000-%1$012d
-                """
+        boot: order=scsi0;net0
+        cores: 2
+        memory: %2$d
+        name: guest-%1$d
+        net0: virtio=BC:24:11:00:%3$02X:%4$02X,bridge=vmbr0,firewall=1
+        ostype: l26
+        scsi0: disks:vm-%1$d-disk-0,iothread=1,size=32G
+        scsihw: virtio-scsi-single
+        smbios1: uuid=00000000-0000-4000-8000-%1$012d
+        """
                 .formatted(FIRST_GUEST + guest, mebibytes, guest / 256, guest % 256);
     }
 

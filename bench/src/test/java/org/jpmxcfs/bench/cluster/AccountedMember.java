@@ -26,11 +26,10 @@ final class AccountedMember {
 
     /** Starts the member, or starts it again. */
     Future<Void> start(Callable<TestMembers.Running> start) {
-        return run(
-                () -> {
-                    running = start.call();
-                    return null;
-                });
+        return run(() -> {
+            running = start.call();
+            return null;
+        });
     }
 
     /** Runs a task on a new thread of this member. */

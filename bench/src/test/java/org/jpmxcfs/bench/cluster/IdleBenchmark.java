@@ -105,12 +105,10 @@ public final class IdleBenchmark implements Callable<Integer> {
     }
 
     private void print(String name, Map<String, Use> before, Map<String, Use> after) {
-        before.forEach(
-                (thread, use) ->
-                        after.computeIfPresent(
-                                thread,
-                                (same, now) ->
-                                        new Use(now.wakeUps - use.wakeUps, now.nanos - use.nanos)));
+        before.forEach((thread, use) ->
+                after.computeIfPresent(
+                        thread,
+                        (same, now) -> new Use(now.wakeUps - use.wakeUps, now.nanos - use.nanos)));
         System.out.println(line(name, after.values().stream().toList()));
         after.entrySet().stream()
                 .sorted(Comparator.comparingLong(thread -> -thread.getValue().nanos))

@@ -272,11 +272,10 @@ final class BusyDiskComparison {
         public Result call() throws Exception {
             ClientReport report =
                     new DisturbedRun(cluster, threads, CLIENT_SLOWDOWN)
-                            .during(
-                                    seen -> {
-                                        Thread.sleep(WARM_UP.toMillis());
-                                        applyLoad(target.choose(cluster), seen);
-                                    });
+                            .during(seen -> {
+                                Thread.sleep(WARM_UP.toMillis());
+                                applyLoad(target.choose(cluster), seen);
+                            });
             long elections = target.termOf(survivors) - firstTerm;
             Calls calls = Calls.of(survivors, renewalMillis);
             return new Result(

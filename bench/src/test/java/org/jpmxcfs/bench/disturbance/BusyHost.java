@@ -118,10 +118,9 @@ final class BusyHost {
                 .out()
                 .lines()
                 .forEach(files::add);
-        files.removeIf(
-                file ->
-                        !Files.isRegularFile(Path.of(file))
-                                || Path.of(file).startsWith(node.disk().resolve("")));
+        files.removeIf(file ->
+                !Files.isRegularFile(Path.of(file))
+                        || Path.of(file).startsWith(node.disk().resolve("")));
         return files;
     }
 

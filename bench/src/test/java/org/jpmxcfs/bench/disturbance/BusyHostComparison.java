@@ -126,15 +126,13 @@ final class BusyHostComparison {
         long[] residentMib = new long[1];
         ClientReport report =
                 new DisturbedRun(cluster, threads)
-                        .during(
-                                seen -> {
-                                    host.begin(load);
-                                    Thread.sleep(length.toMillis());
-                                    residentMib[0] =
-                                            ProcessUsage.residentMebibytes(
-                                                    node.processes().get(0).pid());
-                                    host.end();
-                                });
+                        .during(seen -> {
+                            host.begin(load);
+                            Thread.sleep(length.toMillis());
+                            residentMib[0] =
+                                    ProcessUsage.residentMebibytes(node.processes().get(0).pid());
+                            host.end();
+                        });
         return new Result(
                 load,
                 target,

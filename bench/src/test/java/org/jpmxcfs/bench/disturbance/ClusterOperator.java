@@ -302,11 +302,10 @@ final class ClusterOperator {
                 step.manner() == Manner.TWO_AT_ONCE
                         ? List.of(Role.TARGET, Role.SECOND_TARGET)
                         : List.of(Role.TARGET)) {
-            tasks.add(
-                    () -> {
-                        action.applyTo(nodeOf(role));
-                        return null;
-                    });
+            tasks.add(() -> {
+                action.applyTo(nodeOf(role));
+                return null;
+            });
         }
         for (Future<Void> task : threads.invokeAll(tasks)) {
             task.get();
@@ -395,16 +394,13 @@ final class ClusterOperator {
                 nodes.stream().filter(node -> node.member() == leading).findAny().orElseThrow();
         String open = Collections.max(leader.segments()) + ".gz";
         List<Path> closed = new ArrayList<>();
-        writeUntil(
-                () -> {
-                    leader.segments().stream()
-                            .filter(
-                                    file ->
-                                            file.toString().endsWith(".gz")
-                                                    && file.toString().compareTo(open) > 0)
-                            .forEach(closed::add);
-                    return !closed.isEmpty();
-                });
+        writeUntil(() -> {
+            leader.segments().stream()
+                    .filter(file ->
+                            file.toString().endsWith(".gz") && file.toString().compareTo(open) > 0)
+                    .forEach(closed::add);
+            return !closed.isEmpty();
+        });
         for (int i = 0; i < SMALL_WRITES; i++) {
             writeStatus(new byte[1]);
         }

@@ -243,9 +243,8 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
                 DisturbanceSequence.of(seed, TimeUnit.SECONDS.toMillis(seconds));
         DisturbanceSequence sequence = only.isEmpty() ? whole : whole.only(only);
         Map<Program, ClientReport> reports = runOnAll(sequence);
-        reports.forEach(
-                (program, report) ->
-                        print("| " + seed + " | " + program + " | " + report.cells() + " |"));
+        reports.forEach((program, report) ->
+                print("| " + seed + " | " + program + " | " + report.cells() + " |"));
         List<String> shortfalls = shortfalls(reports);
         if (!shortfalls.isEmpty()) {
             print("seed " + seed + ": " + String.join("; ", shortfalls));

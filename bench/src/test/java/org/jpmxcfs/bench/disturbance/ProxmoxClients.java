@@ -93,13 +93,12 @@ final class ProxmoxClients {
                     attempts.every(
                             slowdown * COUNT_MILLIS, node, "lock", () -> countUnderLock(node)));
             tasks.add(attempts.every(READ_MILLIS, node, READ, () -> read(node, quorateDaemon)));
-            tasks.add(
-                    () -> {
-                        do {
-                            migrateOneGuest(node);
-                        } while (attempts.pause(slowdown * MOVE_MILLIS));
-                        return null;
-                    });
+            tasks.add(() -> {
+                do {
+                    migrateOneGuest(node);
+                } while (attempts.pause(slowdown * MOVE_MILLIS));
+                return null;
+            });
         }
         return tasks;
     }

@@ -101,21 +101,17 @@ public final class RulesComparison implements Callable<Integer> {
             Difference.first(
                             Files.readAllLines(Path.of(journal + suffix)),
                             Files.readAllLines(Path.of(journal + OWN_SUFFIX)))
-                    .ifPresent(
-                            found ->
-                                    examplesByKind
-                                            .computeIfAbsent(
-                                                    found.kind(), kind -> new ArrayList<>())
-                                            .add("entry " + found.index() + " of " + journal));
+                    .ifPresent(found ->
+                            examplesByKind
+                                    .computeIfAbsent(found.kind(), kind -> new ArrayList<>())
+                                    .add("entry " + found.index() + " of " + journal));
         }
         int differing = examplesByKind.values().stream().mapToInt(List::size).sum();
         System.out.printf(
                 "%s: %d of %s differ%n",
                 revision, differing, Plural.of(journals.size(), "journal"));
-        examplesByKind.forEach(
-                (kind, examples) ->
-                        System.out.printf(
-                                "%6d  %s; such as %s%n", examples.size(), kind, examples.get(0)));
+        examplesByKind.forEach((kind, examples) ->
+                System.out.printf("%6d  %s; such as %s%n", examples.size(), kind, examples.get(0)));
         return examplesByKind.isEmpty();
     }
 

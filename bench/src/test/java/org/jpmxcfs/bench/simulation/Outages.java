@@ -100,10 +100,9 @@ final class Outages {
             node.slowSync(12 * SECONDS);
         }
         for (int round = 0; round < 10; round++) {
-            busy.forEach(
-                    node ->
-                            node.latency(SimulatedNode.Io.WRITE)
-                                    .stall(random.nextLong(SECONDS, 6 * SECONDS)));
+            busy.forEach(node ->
+                    node.latency(SimulatedNode.Io.WRITE)
+                            .stall(random.nextLong(SECONDS, 6 * SECONDS)));
             outages.work(6 * SECONDS);
         }
         run.settle();

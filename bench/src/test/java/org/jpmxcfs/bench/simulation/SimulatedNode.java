@@ -540,12 +540,11 @@ final class SimulatedNode
                     id,
                     reply.index());
         }
-        loop.perform(
-                () -> {
-                    if (simulation.node(id) == this) { // otherwise a clone has its links
-                        simulation.network().send(id, to, message);
-                    }
-                });
+        loop.perform(() -> {
+            if (simulation.node(id) == this) { // otherwise a clone has its links
+                simulation.network().send(id, to, message);
+            }
+        });
     }
 
     @Override

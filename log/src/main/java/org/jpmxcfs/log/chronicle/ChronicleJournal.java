@@ -844,11 +844,10 @@ public final class ChronicleJournal implements Journal {
             }
         } finally {
             try (lock) {
-                sync.exclusively(
-                        () -> {
-                            writer.close();
-                            return null;
-                        });
+                sync.exclusively(() -> {
+                    writer.close();
+                    return null;
+                });
             }
         }
     }

@@ -424,12 +424,10 @@ public final class JournalFiles {
     }
 
     private List<Path> cutBefore(Gap gap, Instant now) throws IOException {
-        segments.removeIf(
-                segment ->
-                        segment.start().number() > gap.segment()
-                                || (gap.offset() == 0
-                                        && JournalDirectory.storedFile(segment.file())
-                                                .equals(gap.file())));
+        segments.removeIf(segment ->
+                segment.start().number() > gap.segment()
+                        || (gap.offset() == 0
+                                && JournalDirectory.storedFile(segment.file()).equals(gap.file())));
         List<Path> files = JournalDirectory.list(directory);
         if (!segments.isEmpty()) {
             int last = files.indexOf(segments.get(segments.size() - 1).file());

@@ -27,14 +27,10 @@ record Segment(Path file, int cycle, SegmentStart start) {
     JournalException lacksSuccessor(long expected, Segment later) throws JournalException {
         String fault =
                 JournalDirectory.list(file.getParent()).stream()
-                        .filter(
-                                other ->
-                                        other.compareTo(file) > 0
-                                                && other.compareTo(later.file) < 0)
-                        .map(
-                                other ->
-                                        JournalDirectory.storedFile(other)
-                                                + " is damaged at its beginning")
+                        .filter(other ->
+                                other.compareTo(file) > 0 && other.compareTo(later.file) < 0)
+                        .map(other ->
+                                JournalDirectory.storedFile(other) + " is damaged at its beginning")
                         .findFirst()
                         .orElse(
                                 "the segment after "

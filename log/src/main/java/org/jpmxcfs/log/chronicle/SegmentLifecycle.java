@@ -411,26 +411,25 @@ final class SegmentLifecycle {
         postponedMillis = OptionalLong.empty();
         dueMillis = Long.MAX_VALUE;
         isEndRequested = false; // not before: on a full disk the present segment goes on
-        sync.exclusively(
-                () -> {
-                    try {
-                        writer.begin(file, segment.cycle(), length);
-                        Files.deleteIfExists(config.directory().resolve(JournalDirectory.REPAIRED));
-                    } catch (Exception | InternalError e) {
-                        isEndRequested = writer.hasBegun(); // the open segment is still due
-                        if (!writer.hasBegun()) {
-                            unfinished = writer.file() == null ? null : segment.file();
-                            writer.discardFirst(file);
-                        }
-                        throw e instanceof JournalException fullOrFailed
-                                ? fullOrFailed
-                                : writer.fail("beginning " + segment.file(), e);
-                    }
-                    begun.run();
-                    segments.add(segment);
-                    sync.syncedUpTo(beginning.firstIndex() - 1);
-                    return null;
-                });
+        sync.exclusively(() -> {
+            try {
+                writer.begin(file, segment.cycle(), length);
+                Files.deleteIfExists(config.directory().resolve(JournalDirectory.REPAIRED));
+            } catch (Exception | InternalError e) {
+                isEndRequested = writer.hasBegun(); // the open segment is still due
+                if (!writer.hasBegun()) {
+                    unfinished = writer.file() == null ? null : segment.file();
+                    writer.discardFirst(file);
+                }
+                throw e instanceof JournalException fullOrFailed
+                        ? fullOrFailed
+                        : writer.fail("beginning " + segment.file(), e);
+            }
+            begun.run();
+            segments.add(segment);
+            sync.syncedUpTo(beginning.firstIndex() - 1);
+            return null;
+        });
     }
 
     private Segment nextSegment(Beginning beginning) {

@@ -289,11 +289,10 @@ class AuditChainTest {
         assertEquals(List.of(SECRET_INDEX), result.removedTextIndexes());
         assertEquals(known.index(), result.knownIndex());
         // and its content is still checked, until that is removed, too
-        forge(
-                entry ->
-                        entry.index() == SECRET_INDEX
-                                ? removal.apply(secret(SECRET_INDEX, "lion!"))
-                                : entry);
+        forge(entry ->
+                entry.index() == SECRET_INDEX
+                        ? removal.apply(secret(SECRET_INDEX, "lion!"))
+                        : entry);
         assertTrue(verify().fault().orElseThrow().contains("altered after their redaction"));
         try (ChronicleJournal journal = open()) {
             advance(journal).removeContents(journal, secret);

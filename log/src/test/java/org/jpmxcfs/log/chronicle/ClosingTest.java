@@ -30,11 +30,10 @@ class ClosingTest {
 
         // when
         FutureTask<Void> close =
-                new FutureTask<>(
-                        () -> {
-                            journal.close();
-                            return null;
-                        });
+                new FutureTask<>(() -> {
+                    journal.close();
+                    return null;
+                });
         Thread closing = new Thread(close);
         closing.start();
         Samples.await(() -> close.isDone() || closing.getState() == Thread.State.BLOCKED);

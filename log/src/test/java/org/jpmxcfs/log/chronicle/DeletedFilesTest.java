@@ -116,12 +116,11 @@ class DeletedFilesTest {
         try (ChronicleJournal journal = ChronicleJournal.open(config(directory), clock)) {
             journal.sync(
                     Samples.append(journal, 1).get(0).index()); // nothing is left to sync later
-            journal.setPlaceCheck(
-                    () -> {
-                        if (!journal.isInPlace()) {
-                            journal.suspend();
-                        }
-                    });
+            journal.setPlaceCheck(() -> {
+                if (!journal.isInPlace()) {
+                    journal.suspend();
+                }
+            });
             Destruction.DELETED.of(directory);
             Files.writeString(directory, "in the way");
             journal.sync(Samples.append(journal, 1).get(0).index());

@@ -167,12 +167,11 @@ class FullDiskTest {
             Files.delete(room);
 
             // when
-            assertFull(
-                    () -> {
-                        while (true) {
-                            journal.appendBatch(batch.subList((int) journal.lastIndex(), 1_000), 0);
-                        }
-                    });
+            assertFull(() -> {
+                while (true) {
+                    journal.appendBatch(batch.subList((int) journal.lastIndex(), 1_000), 0);
+                }
+            });
 
             // then
             int count = (int) journal.lastIndex();
@@ -262,12 +261,11 @@ class FullDiskTest {
             // given
             List<Entry> entries = new ArrayList<>();
             // when
-            assertFull(
-                    () -> {
-                        while (true) {
-                            entries.addAll(Samples.appendWholeFiles(journal, 1));
-                        }
-                    });
+            assertFull(() -> {
+                while (true) {
+                    entries.addAll(Samples.appendWholeFiles(journal, 1));
+                }
+            });
             // then
             assertTrue(entries.size() >= 8, entries.size() + " fitted");
             assertEquals(entries, Samples.readAll(journal.reader(1)));
@@ -338,12 +336,11 @@ class FullDiskTest {
     }
 
     private static void appendUntilFull(ChronicleJournal journal, List<Entry> entries) {
-        assertFull(
-                () -> {
-                    while (true) {
-                        entries.addAll(Samples.append(journal, 1));
-                    }
-                });
+        assertFull(() -> {
+            while (true) {
+                entries.addAll(Samples.append(journal, 1));
+            }
+        });
     }
 
     /** Something that a journal may refuse. */

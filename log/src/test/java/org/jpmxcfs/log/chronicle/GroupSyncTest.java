@@ -37,11 +37,10 @@ class GroupSyncTest {
                     Samples.append(journal, 1);
                     long index = journal.lastIndex();
                     covered.add(
-                            threads.submit(
-                                    () -> {
-                                        journal.sync(index);
-                                        return journal.syncedIndex() >= index;
-                                    }));
+                            threads.submit(() -> {
+                                journal.sync(index);
+                                return journal.syncedIndex() >= index;
+                            }));
                 }
                 // then
                 for (Future<Boolean> each : covered) {
@@ -59,11 +58,10 @@ class GroupSyncTest {
         try (ChronicleJournal journal = open(10, 60_000)) {
             // given
             AtomicLong asked = new AtomicLong();
-            journal.setSyncRule(
-                    (syncedIndex, lastIndex) -> {
-                        asked.set(lastIndex);
-                        return lastIndex == 1 ? SyncDelay.KERNEL : SyncDelay.NONE;
-                    });
+            journal.setSyncRule((syncedIndex, lastIndex) -> {
+                asked.set(lastIndex);
+                return lastIndex == 1 ? SyncDelay.KERNEL : SyncDelay.NONE;
+            });
 
             // when
             Samples.append(journal, 1);
@@ -100,11 +98,10 @@ class GroupSyncTest {
         try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
             // given a status file whose sync waits
             AtomicLong asked = new AtomicLong();
-            journal.setSyncRule(
-                    (syncedIndex, lastIndex) -> {
-                        asked.set(lastIndex);
-                        return lastIndex == 1 ? SyncDelay.KERNEL : SyncDelay.WINDOW;
-                    });
+            journal.setSyncRule((syncedIndex, lastIndex) -> {
+                asked.set(lastIndex);
+                return lastIndex == 1 ? SyncDelay.KERNEL : SyncDelay.WINDOW;
+            });
             Samples.append(journal, 1);
             Samples.await(() -> asked.get() == 1);
 
@@ -122,11 +119,10 @@ class GroupSyncTest {
         try (ChronicleJournal journal = open(20, 20)) {
             // given
             AtomicLong askedCount = new AtomicLong();
-            journal.setSyncRule(
-                    (syncedIndex, lastIndex) -> {
-                        askedCount.incrementAndGet();
-                        return SyncDelay.KERNEL;
-                    });
+            journal.setSyncRule((syncedIndex, lastIndex) -> {
+                askedCount.incrementAndGet();
+                return SyncDelay.KERNEL;
+            });
 
             // when
             Samples.append(journal, 1);

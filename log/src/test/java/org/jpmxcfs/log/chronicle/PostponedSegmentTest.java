@@ -87,11 +87,10 @@ class PostponedSegmentTest {
     @Test
     void shouldTellHowLongAnAppendHasWaited() throws JournalException {
         AtomicBoolean hasWaited = new AtomicBoolean();
-        journal.setSpaceCheck(
-                () -> {
-                    Samples.await(() -> journal.runningAppendMillis() > 0);
-                    hasWaited.set(true);
-                });
+        journal.setSpaceCheck(() -> {
+            Samples.await(() -> journal.runningAppendMillis() > 0);
+            hasWaited.set(true);
+        });
 
         Samples.appendWholeFiles(journal, 2);
 

@@ -96,18 +96,17 @@ class TwoProcessesTest {
 
     private static long follow(JournalReader reader, long from, long to) throws Exception {
         long[] next = {from};
-        Samples.await(
-                () -> {
-                    try {
-                        for (Entry e = reader.next(); e != null; e = reader.next()) {
-                            assertEquals(sample(next[0]), e);
-                            next[0]++;
-                        }
-                    } catch (JournalException e) {
-                        throw new AssertionError("at " + next[0], e);
-                    }
-                    return next[0] > to;
-                });
+        Samples.await(() -> {
+            try {
+                for (Entry e = reader.next(); e != null; e = reader.next()) {
+                    assertEquals(sample(next[0]), e);
+                    next[0]++;
+                }
+            } catch (JournalException e) {
+                throw new AssertionError("at " + next[0], e);
+            }
+            return next[0] > to;
+        });
         return next[0];
     }
 

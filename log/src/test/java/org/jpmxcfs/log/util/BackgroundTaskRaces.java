@@ -57,15 +57,14 @@ final class BackgroundTaskRaces {
     @Race(schedules = 40)
     void shouldStopAtOnceThoughTheStepRests() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
-        create(
-                () -> {
-                    isStepping = true;
-                    begun.countDown();
-                    usePermit();
-                    task.rest(LONG_NANOS);
-                    isStepping = false;
-                    return LONG_NANOS;
-                });
+        create(() -> {
+            isStepping = true;
+            begun.countDown();
+            usePermit();
+            task.rest(LONG_NANOS);
+            isStepping = false;
+            return LONG_NANOS;
+        });
         task.start();
         begun.await();
 

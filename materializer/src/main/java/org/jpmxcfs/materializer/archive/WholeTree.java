@@ -60,12 +60,11 @@ public record WholeTree(Path file, long record, long index) {
             return files.sorted()
                     .map(file -> NAME.matcher(file.getFileName().toString()))
                     .filter(Matcher::matches)
-                    .map(
-                            name ->
-                                    at(
-                                            directory,
-                                            Long.parseLong(name.group(1)),
-                                            Long.parseLong(name.group(2))))
+                    .map(name ->
+                            at(
+                                    directory,
+                                    Long.parseLong(name.group(1)),
+                                    Long.parseLong(name.group(2))))
                     .toList();
         } catch (NoSuchFileException none) {
             return List.of();
@@ -105,12 +104,11 @@ public record WholeTree(Path file, long record, long index) {
     public void edit(UnaryOperator<Entry> edit) throws IOException {
         Encoder encoder = new Encoder();
         boolean[] isChanged = {false};
-        read(
-                entry -> {
-                    Entry edited = edit.apply(entry);
-                    isChanged[0] |= !edited.equals(entry);
-                    encoder.add(edited);
-                });
+        read(entry -> {
+            Entry edited = edit.apply(entry);
+            isChanged[0] |= !edited.equals(entry);
+            encoder.add(edited);
+        });
         if (isChanged[0]) {
             encoder.store();
         }
@@ -145,13 +143,12 @@ public record WholeTree(Path file, long record, long index) {
     public Tree load() throws IOException {
         TreeLoader loader = new TreeLoader().applied(index, Tree.UNKNOWN_CHECKSUM);
         Map<Long, byte[]> contents = new HashMap<>();
-        read(
-                entry -> {
-                    if (entry.mutation() instanceof Transfer.Row row) {
-                        add(row, loader);
-                        contents.put(row.inode(), row.data());
-                    }
-                });
+        read(entry -> {
+            if (entry.mutation() instanceof Transfer.Row row) {
+                add(row, loader);
+                contents.put(row.inode(), row.data());
+            }
+        });
         return loader.load(contents::get, new LockTable(() -> 0), 0);
     }
 

@@ -265,10 +265,8 @@ public final class ArchivedEntries implements EntrySource {
     /** The nodes that a whole tree holds: all but the status files, which the archive lacks. */
     public static List<Attributes> nodesOfWholeTree(Tree tree) {
         return tree.entries().stream()
-                .filter(
-                        node ->
-                                node.isDirectory()
-                                        || !Skip.isEphemeral(tree.pathOf(node.inode()), false))
+                .filter(node ->
+                        node.isDirectory() || !Skip.isEphemeral(tree.pathOf(node.inode()), false))
                 .toList();
     }
 

@@ -430,11 +430,9 @@ public final class BridgePlanner {
                                         lastWriteMillis,
                                         previous.map(Entry::timeMillis).orElse(0L)));
         long term =
-                later.filter(
-                                entry ->
-                                        entry.index() == last
-                                                || !(entry.mutation()
-                                                        instanceof Mutation.TermOpened))
+                later.filter(entry ->
+                                entry.index() == last
+                                        || !(entry.mutation() instanceof Mutation.TermOpened))
                         .or(() -> previous)
                         .map(Entry::term)
                         .orElse(0L);

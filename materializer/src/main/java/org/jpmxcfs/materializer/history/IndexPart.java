@@ -669,11 +669,10 @@ final class IndexPart {
             omittedAuthors.forEach(number -> PackedNumbers.put(out, number));
             int namesAt = position();
             int[] places = new int[names.size()];
-            names.forEach(
-                    (text, name) -> {
-                        places[name.number] = position();
-                        put(text, name, omitted.contains(text));
-                    });
+            names.forEach((text, name) -> {
+                places[name.number] = position();
+                put(text, name, omitted.contains(text));
+            });
             int length = position() + 2 * places.length * Integer.BYTES;
             ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
             bytes.position(JOURNAL_AT);
@@ -750,12 +749,11 @@ final class IndexPart {
             PackedNumbers.put(out, transfer.removed());
             PackedNumbers.put(out, transfer.sizes().size());
             transfer.sizes()
-                    .forEach(
-                            (name, sizes) -> {
-                                putName(name, row);
-                                PackedNumbers.putSigned(out, sizes.before());
-                                PackedNumbers.putSigned(out, sizes.after());
-                            });
+                    .forEach((name, sizes) -> {
+                        putName(name, row);
+                        PackedNumbers.putSigned(out, sizes.before());
+                        PackedNumbers.putSigned(out, sizes.after());
+                    });
         }
 
         /** Appends the number of a name, and notes that the change at a position is one of it. */

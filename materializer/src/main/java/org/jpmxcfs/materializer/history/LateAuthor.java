@@ -136,15 +136,14 @@ public record LateAuthor(
         return Stream.of(Source.values())
                 .filter(source -> source.tag.equals(line.tag()) && text.matches())
                 .findFirst()
-                .map(
-                        source ->
-                                new LateAuthor(
-                                        Long.parseLong(text.group(1)),
-                                        Long.parseLong(text.group(2)),
-                                        entry.origin(),
-                                        entry.by(),
-                                        source,
-                                        client.find() ? client.group(1) : ""));
+                .map(source ->
+                        new LateAuthor(
+                                Long.parseLong(text.group(1)),
+                                Long.parseLong(text.group(2)),
+                                entry.origin(),
+                                entry.by(),
+                                source,
+                                client.find() ? client.group(1) : ""));
     }
 
     /** A copy whose range extends to the last entry of {@code later}. */

@@ -200,11 +200,10 @@ public final class LiveHistory implements AutoCloseable {
     public void forEach(
             String path, long after, long last, Selection wanted, Predicate<PathChange> out)
             throws IOException {
-        read(
-                () -> {
-                    passOn(path, after, last, wanted, out);
-                    return path;
-                });
+        read(() -> {
+            passOn(path, after, last, wanted, out);
+            return path;
+        });
     }
 
     private void passOn(
@@ -263,14 +262,13 @@ public final class LiveHistory implements AutoCloseable {
      * completed an atomic write. Null if there is none, or if the entry was dropped.
      */
     public PathChange changeWith(String path, long entry) throws IOException {
-        return read(
-                () -> {
-                    PathChange change = entry <= baseIndex ? null : index().after(path, entry - 1);
-                    while (change != null && !isPartOf(change, path, entry)) {
-                        change = index().after(path, change.index());
-                    }
-                    return change;
-                });
+        return read(() -> {
+            PathChange change = entry <= baseIndex ? null : index().after(path, entry - 1);
+            while (change != null && !isPartOf(change, path, entry)) {
+                change = index().after(path, change.index());
+            }
+            return change;
+        });
     }
 
     private boolean isPartOf(PathChange change, String path, long entry) {
@@ -280,12 +278,11 @@ public final class LiveHistory implements AutoCloseable {
 
     /** The transfers of the whole state, oldest first. */
     public List<PathChange> transfers() throws IOException {
-        return read(
-                () ->
-                        index().parts().stream()
-                                .flatMap(part -> index().changesOf(part, ""))
-                                .filter(change -> change.takeover() != null)
-                                .toList());
+        return read(() ->
+                index().parts().stream()
+                        .flatMap(part -> index().changesOf(part, ""))
+                        .filter(change -> change.takeover() != null)
+                        .toList());
     }
 
     /**

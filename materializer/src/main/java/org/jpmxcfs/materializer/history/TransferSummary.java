@@ -131,14 +131,13 @@ public record TransferSummary(
         Map<String, Attributes> all = new TreeMap<>(before);
         all.putAll(after);
         Map<String, Sizes> sizes = new TreeMap<>();
-        all.forEach(
-                (path, node) -> {
-                    Attributes old = before.get(path);
-                    Attributes now = after.get(path);
-                    if (!Objects.equals(old, now) || rewritten.contains(node.inode())) {
-                        sizes.put(path, new Sizes(Replayer.size(old), Replayer.size(now)));
-                    }
-                });
+        all.forEach((path, node) -> {
+            Attributes old = before.get(path);
+            Attributes now = after.get(path);
+            if (!Objects.equals(old, now) || rewritten.contains(node.inode())) {
+                sizes.put(path, new Sizes(Replayer.size(old), Replayer.size(now)));
+            }
+        });
         return sizes;
     }
 }

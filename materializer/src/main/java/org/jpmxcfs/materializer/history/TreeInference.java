@@ -271,11 +271,8 @@ final class TreeInference {
         }
         long index = rename.index();
         return history.parts().stream()
-                .filter(
-                        part ->
-                                part.firstIndex() <= index
-                                        && index <= part.lastIndex()
-                                        && part.isIntact())
+                .filter(part ->
+                        part.firstIndex() <= index && index <= part.lastIndex() && part.isIntact())
                 .flatMap(part -> part.changesOf(target).stream())
                 .map(IndexPart.LocatedChange::change)
                 .noneMatch(change -> change.index() == index && !change.replaces());
@@ -514,19 +511,14 @@ final class TreeInference {
                     Optional.ofNullable(before.find(path))
                             .map(Attributes::inode)
                             .filter(inode -> inode <= version && !rows.containsKey(inode))
-                            .filter(
-                                    inode ->
-                                            anchor.get(inode) == null
-                                                    || transferredInodes.contains(inode));
+                            .filter(inode ->
+                                    anchor.get(inode) == null || transferredInodes.contains(inode));
             if (node.successor.isPresent()) {
-                return earlier.filter(
-                                inode ->
-                                        droppedInodes.contains(inode)
-                                                || transferredInodes.contains(inode))
-                        .or(
-                                () ->
-                                        Optional.of(node.successor.getAsLong())
-                                                .filter(inode -> inode <= version))
+                return earlier.filter(inode ->
+                                droppedInodes.contains(inode) || transferredInodes.contains(inode))
+                        .or(() ->
+                                Optional.of(node.successor.getAsLong())
+                                        .filter(inode -> inode <= version))
                         .or(() -> droppedInodes.stream().filter(this::isUnused).findFirst());
             }
             return earlier.filter(byInode::containsKey)

@@ -241,11 +241,9 @@ public final class CommitReader implements AutoCloseable {
                 }
                 known.get(page.getKey())
                         .cells
-                        .forEach(
-                                (inode, position) ->
-                                        commit.cells.put(
-                                                inode,
-                                                page.getValue().duplicate().position(position)));
+                        .forEach((inode, position) ->
+                                commit.cells.put(
+                                        inode, page.getValue().duplicate().position(position)));
             }
         }
         commit.removed.removeAll(commit.cells.keySet());

@@ -97,11 +97,10 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
      * write-ahead log grows until this reader is closed. Takes less than a millisecond.
      */
     public void pin() throws StoreException {
-        query(
-                open -> {
-                    SqliteConnections.beginReading(open);
-                    return DatabasePosition.read(open); // only a read fixes the moment
-                });
+        query(open -> {
+            SqliteConnections.beginReading(open);
+            return DatabasePosition.read(open); // only a read fixes the moment
+        });
     }
 
     private synchronized <T> T query(Queries<T> queries) throws StoreException {
@@ -171,13 +170,12 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
     @Override
     public byte[] read(long inode) {
         try {
-            return query(
-                    open -> {
-                        selectContent.setLong(1, inode);
-                        try (ResultSet rows = selectContent.executeQuery()) {
-                            return rows.next() ? checked(inode, rows) : EMPTY;
-                        }
-                    });
+            return query(open -> {
+                selectContent.setLong(1, inode);
+                try (ResultSet rows = selectContent.executeQuery()) {
+                    return rows.next() ? checked(inode, rows) : EMPTY;
+                }
+            });
         } catch (StoreException e) {
             throw new UncheckedIOException(e);
         }
@@ -218,11 +216,10 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
      */
     public void copyTo(Path target) throws StoreException {
         DatabaseFiles.createPrivate(target);
-        query(
-                open -> {
-                    SqliteConnections.copy(open, target);
-                    return target;
-                });
+        query(open -> {
+            SqliteConnections.copy(open, target);
+            return target;
+        });
     }
 
     @Override

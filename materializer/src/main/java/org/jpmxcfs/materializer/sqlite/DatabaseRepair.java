@@ -106,11 +106,9 @@ public final class DatabaseRepair {
                 "the database %s while this node was running; it was rewritten with the tree that this node serves%s"
                         .formatted(
                                 what,
-                                kept.map(
-                                                file ->
-                                                        ". The modified file is backed up as %s; to import it on a standalone node, stop the daemon and run 'jpmxcfs db import --accept-edits %s'"
-                                                                .formatted(
-                                                                        file, ShellWord.of(file)))
+                                kept.map(file ->
+                                                ". The modified file is backed up as %s; to import it on a standalone node, stop the daemon and run 'jpmxcfs db import --accept-edits %s'"
+                                                        .formatted(file, ShellWord.of(file)))
                                         .orElse("")));
     }
 

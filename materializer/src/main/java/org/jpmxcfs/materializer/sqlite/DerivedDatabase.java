@@ -187,12 +187,11 @@ public final class DerivedDatabase implements AutoCloseable {
 
     /** Begins a transaction that writes. Closing the database rolls it back. */
     public void begin() throws StoreException {
-        call(
-                () -> {
-                    WalSpaceCheck.requireForCommit(file, 0);
-                    SqliteConnections.begin(connection);
-                    return null;
-                });
+        call(() -> {
+            WalSpaceCheck.requireForCommit(file, 0);
+            SqliteConnections.begin(connection);
+            return null;
+        });
     }
 
     /** Lets statements fail with {@code FULL} once new pages would take more than this space. */
@@ -214,11 +213,10 @@ public final class DerivedDatabase implements AutoCloseable {
 
     /** Runs a statement that is not needed again, and ignores its result. */
     public void runOnce(String sql) throws StoreException {
-        call(
-                () -> {
-                    SqliteConnections.execute(connection, sql);
-                    return null;
-                });
+        call(() -> {
+            SqliteConnections.execute(connection, sql);
+            return null;
+        });
     }
 
     /** Passes the rows of a query to a visitor, until that returns false. */

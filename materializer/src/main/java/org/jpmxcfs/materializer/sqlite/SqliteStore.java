@@ -211,23 +211,21 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                         changes.checksum(),
                         changes.root().version());
         repairIfTouched();
-        write(
-                () -> {
-                    WalSpaceCheck.requireForCommit(file, changes.bytes());
-                    isCheckpointed = false;
-                    writer().commit(changes, next);
-                    state = next;
-                });
+        write(() -> {
+            WalSpaceCheck.requireForCommit(file, changes.bytes());
+            isCheckpointed = false;
+            writer().commit(changes, next);
+            state = next;
+        });
     }
 
     /** Adds rows, of about this size, that the stored state lacks. The position stays. */
     public synchronized void put(List<Changes.Row> rows, long bytes) throws StoreException {
-        write(
-                () -> {
-                    WalSpaceCheck.requireForCommit(file, bytes);
-                    isCheckpointed = false;
-                    writer().commit(rows, state);
-                });
+        write(() -> {
+            WalSpaceCheck.requireForCommit(file, bytes);
+            isCheckpointed = false;
+            writer().commit(rows, state);
+        });
     }
 
     @FunctionalInterface
@@ -313,16 +311,15 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             return;
         }
         repairIfTouched();
-        write(
-                () -> {
-                    long bytes = writer().checkpoint();
-                    isCheckpointed = bytes >= 0;
-                    writtenBytes += Math.max(bytes, 0);
-                    if (isCheckpointed && !WalSpaceCheck.isDiskFull(file)) {
-                        writer().commit(state); // records it, which OrphanedWal needs after a crash
-                    }
-                    isReplacement = false;
-                });
+        write(() -> {
+            long bytes = writer().checkpoint();
+            isCheckpointed = bytes >= 0;
+            writtenBytes += Math.max(bytes, 0);
+            if (isCheckpointed && !WalSpaceCheck.isDiskFull(file)) {
+                writer().commit(state); // records it, which OrphanedWal needs after a crash
+            }
+            isReplacement = false;
+        });
     }
 
     /**
@@ -415,12 +412,11 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     }
 
     private void commit(DatabasePosition next) throws StoreException {
-        write(
-                () -> {
-                    isCheckpointed = false;
-                    writer().commit(next);
-                    state = next;
-                });
+        write(() -> {
+            isCheckpointed = false;
+            writer().commit(next);
+            state = next;
+        });
     }
 
     /** The reader may be one of this process, such as the copy of the tree for another member. */
@@ -504,13 +500,12 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             closeWriter();
             return;
         }
-        attempt(
-                () -> {
-                    try (RowWriter last = writer()) {
-                        writer = null;
-                        last.emptyLog();
-                    }
-                });
+        attempt(() -> {
+            try (RowWriter last = writer()) {
+                writer = null;
+                last.emptyLog();
+            }
+        });
     }
 
     // --- repair after a change by another program, or after damage -------------------------------

@@ -75,10 +75,9 @@ public final class LockTable {
 
     /** Gives each lock that a state transfer has left unchanged its age from before. */
     void keepAges(LockTable before) {
-        byInode.replaceAll(
-                (inode, now) -> {
-                    Sighting earlier = before.byInode.get(inode);
-                    return earlier != null && earlier.state.equals(now.state) ? earlier : now;
-                });
+        byInode.replaceAll((inode, now) -> {
+            Sighting earlier = before.byInode.get(inode);
+            return earlier != null && earlier.state.equals(now.state) ? earlier : now;
+        });
     }
 }

@@ -60,10 +60,8 @@ final class MutationApplier {
             case TERM_OPENED, MEMBERS_CHANGED, VERIFICATION_ASKED -> Outcome.done();
             case TRANSFER_BEGUN -> beginTransfer((Transfer.Begun) mutation);
             case COMMON_VERSION ->
-                    inTransfer(
-                            open ->
-                                    open.setCommonVersion(
-                                            ((Transfer.CommonVersion) mutation).version()));
+                    inTransfer(open ->
+                            open.setCommonVersion(((Transfer.CommonVersion) mutation).version()));
             case ROW -> inTransfer(open -> open.put((Transfer.Row) mutation));
             case DROPPED -> inTransfer(open -> open.drop(((Transfer.Dropped) mutation).inodes()));
             case TRANSFER_COMMITTED -> commit((Transfer.Committed) mutation);
@@ -255,11 +253,10 @@ final class MutationApplier {
             nodes.forget(occupant);
             forgetNode(occupant);
         }
-        listeners.forEach(
-                listener -> {
-                    listener.unnamed(before);
-                    listener.named(next);
-                });
+        listeners.forEach(listener -> {
+            listener.unnamed(before);
+            listener.named(next);
+        });
     }
 
     private Outcome delete(Mutation.Delete mutation) {
@@ -300,11 +297,10 @@ final class MutationApplier {
                 node.attributes.isDirectory()
                         ? null
                         : () -> ContentCache.load(node, contents.source());
-        listeners.forEach(
-                listener -> {
-                    listener.unnamed(node.attributes);
-                    listener.removed(node.attributes, content);
-                });
+        listeners.forEach(listener -> {
+            listener.unnamed(node.attributes);
+            listener.removed(node.attributes, content);
+        });
     }
 
     private Outcome setMtime(Mutation.SetMtime mutation) {

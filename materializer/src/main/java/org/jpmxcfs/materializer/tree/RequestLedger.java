@@ -149,11 +149,10 @@ public final class RequestLedger {
     private Row row(int origin) {
         Map<Long, Outcome> replies = byOrigin.get(origin).byRequest;
         ByteBuffer out = ByteBuffer.allocate(replies.size() * REPLY_BYTES);
-        replies.forEach(
-                (requestId, outcome) ->
-                        out.putLong(requestId)
-                                .put((byte) (outcome.isDone() ? DONE : outcome.refusal().code()))
-                                .putInt(outcome.count()));
+        replies.forEach((requestId, outcome) ->
+                out.putLong(requestId)
+                        .put((byte) (outcome.isDone() ? DONE : outcome.refusal().code()))
+                        .putInt(outcome.count()));
         return new Row(origin, out.array());
     }
 
@@ -163,9 +162,7 @@ public final class RequestLedger {
         }
         return Coded.find(Refusal.values(), code)
                 .map(Outcome::refused)
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "ledger holds the unknown outcome " + code));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("ledger holds the unknown outcome " + code));
     }
 }

@@ -116,17 +116,16 @@ class BridgePlannerTest {
         Bridge bridge = bridges.get(0);
         List<Entry> whole = bridged(entries, bridges);
         List<Entry> unmarked = new ArrayList<>(whole); // as earlier releases have written it
-        unmarked.replaceAll(
-                entry ->
-                        entry.requestId() < 0
-                                ? new Entry(
-                                        entry.index(),
-                                        entry.term(),
-                                        0,
-                                        0,
-                                        entry.timeMillis(),
-                                        entry.mutation())
-                                : entry);
+        unmarked.replaceAll(entry ->
+                entry.requestId() < 0
+                        ? new Entry(
+                                entry.index(),
+                                entry.term(),
+                                0,
+                                0,
+                                entry.timeMillis(),
+                                entry.mutation())
+                        : entry);
 
         for (int index = 2; index <= entries.size(); index++) {
             assertFalse(isTorn(whole, whole, index) || isTorn(unmarked, unmarked, index));
@@ -178,11 +177,9 @@ class BridgePlannerTest {
         assertSameHistory(entries, bridges);
         List<Long> replaced =
                 bridges.stream()
-                        .flatMap(
-                                bridge ->
-                                        LongStream.rangeClosed(
-                                                        bridge.firstIndex(), bridge.lastIndex())
-                                                .boxed())
+                        .flatMap(bridge ->
+                                LongStream.rangeClosed(bridge.firstIndex(), bridge.lastIndex())
+                                        .boxed())
                         .toList();
         assertEquals(replaced.stream().sorted().distinct().toList(), replaced);
         long readable =
@@ -275,23 +272,20 @@ class BridgePlannerTest {
         story.create("a", "de");
         Attributes file = treeAt(written(), 2).find("a");
         EntryRange range =
-                lose(
-                        () -> {
-                            story.add(
-                                    new Transfer.Begun(
-                                            Transfer.Source.DATABASE, 0, file.version(), ""));
-                            story.add(
-                                    new Transfer.Row(
-                                            file.inode(),
-                                            0,
-                                            file.version(),
-                                            file.writer(),
-                                            file.mtime(),
-                                            false,
-                                            "a",
-                                            bytes("fr")));
-                            story.add(new Transfer.Committed(RemovedContent.ofSize(32)));
-                        });
+                lose(() -> {
+                    story.add(new Transfer.Begun(Transfer.Source.DATABASE, 0, file.version(), ""));
+                    story.add(
+                            new Transfer.Row(
+                                    file.inode(),
+                                    0,
+                                    file.version(),
+                                    file.writer(),
+                                    file.mtime(),
+                                    false,
+                                    "a",
+                                    bytes("fr")));
+                    story.add(new Transfer.Committed(RemovedContent.ofSize(32)));
+                });
 
         List<Bridge> bridges = plan(written(), List.of(range)).orElseThrow();
 

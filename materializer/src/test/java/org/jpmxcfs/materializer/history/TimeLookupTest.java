@@ -77,11 +77,10 @@ class TimeLookupTest {
         int wrongTo = wrongFrom + random.nextInt(PART_ENTRIES);
         long error = (random.nextBoolean() ? 1 : -1) * (1_000L << random.nextInt(14));
         int every = 1 + 2 * random.nextInt(2); // all nodes, or one of them
-        write(
-                entry ->
-                        entry >= wrongFrom && entry <= wrongTo && entry % every == 0
-                                ? error
-                                : random.nextInt(3_000));
+        write(entry ->
+                entry >= wrongFrom && entry <= wrongTo && entry % every == 0
+                        ? error
+                        : random.nextInt(3_000));
         long base = random.nextInt(3 * PART_ENTRIES);
         TimeLookup lookup = lookup(entries(), base);
 

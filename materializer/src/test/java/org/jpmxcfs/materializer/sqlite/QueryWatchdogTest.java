@@ -18,14 +18,13 @@ class QueryWatchdogTest {
     @Test
     void shouldCountTheWorkOfADelivery() throws IOException {
         try (QueryWatchdog watchdog = QueryWatchdog.start(LIMIT, reason -> {})) {
-            watchdog.deliver(
-                    () -> {
-                        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
-                        while (watchdog.violation().isEmpty()) { // no pause, as only work counts
-                            assertTrue(System.nanoTime() - deadline < 0, "the work is not counted");
-                        }
-                        return true;
-                    });
+            watchdog.deliver(() -> {
+                long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
+                while (watchdog.violation().isEmpty()) { // no pause, as only work counts
+                    assertTrue(System.nanoTime() - deadline < 0, "the work is not counted");
+                }
+                return true;
+            });
 
             assertTrue(watchdog.violation().orElseThrow().contains("raise --timeout"));
         }

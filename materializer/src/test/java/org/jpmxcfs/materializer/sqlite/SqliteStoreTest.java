@@ -84,7 +84,8 @@ class SqliteStoreTest {
                 0|0|5|4294967295|4|8|__version__|text|null|
                 2|0|2|4294967295|1|4|priv|text|blob|
                 3|2|3|4294967295|2|8|new|text|null|
-                4|0|5|4294967295|4|8|full|text|blob|ab""",
+                4|0|5|4294967295|4|8|full|text|blob|ab\
+                """,
                 rows);
         assertEquals("ok", Sqlite3Tool.run(file(), "pragma integrity_check"));
         assertEquals("wal", Sqlite3Tool.run(file(), "pragma journal_mode"));

@@ -89,14 +89,13 @@ class ConcurrentReadersTest {
         t.create("log");
         long inode = t.tree.find("log").inode();
         List<Future<?>> readers =
-                readers(
-                        () -> {
-                            byte[] bytes = t.tree.content(inode).toBytes();
-                            assertEquals(0, bytes.length % 8);
-                            for (int i = 0; i < bytes.length; i++) {
-                                assertEquals(1 + (i / 8) % 100, bytes[i]);
-                            }
-                        });
+                readers(() -> {
+                    byte[] bytes = t.tree.content(inode).toBytes();
+                    assertEquals(0, bytes.length % 8);
+                    for (int i = 0; i < bytes.length; i++) {
+                        assertEquals(1 + (i / 8) % 100, bytes[i]);
+                    }
+                });
 
         // when
         for (int i = 0; i < ROUNDS; i++) {
@@ -118,16 +117,15 @@ class ConcurrentReadersTest {
         t.write("d/target", "old");
         long directory = t.tree.find("d").inode();
         List<Future<?>> readers =
-                readers(
-                        () -> {
-                            Attributes found = t.tree.find("d/target");
-                            assertEquals("target", found.name());
-                            long listed =
-                                    t.tree.list(directory).stream()
-                                            .filter(a -> a.name().equals("target"))
-                                            .count();
-                            assertEquals(1, listed);
-                        });
+                readers(() -> {
+                    Attributes found = t.tree.find("d/target");
+                    assertEquals("target", found.name());
+                    long listed =
+                            t.tree.list(directory).stream()
+                                    .filter(a -> a.name().equals("target"))
+                                    .count();
+                    assertEquals(1, listed);
+                });
 
         // when
         for (int round = 0; round < ROUNDS; round++) {
@@ -151,15 +149,14 @@ class ConcurrentReadersTest {
         String there = "nodes/n2/qemu-server/100.conf";
         t.write(here, "cores: 2");
         List<Future<?>> readers =
-                readers(
-                        () -> {
-                            long version = t.tree.guests().version();
-                            List<Guest> guests = t.tree.guests().list();
-                            assertEquals(1, guests.size());
-                            assertTrue(guests.get(0).version() >= version, "an older list");
-                            assertNotNull(t.tree.guests().get(100));
-                            assertEquals(8, t.tree.guestConfig(100).size());
-                        });
+                readers(() -> {
+                    long version = t.tree.guests().version();
+                    List<Guest> guests = t.tree.guests().list();
+                    assertEquals(1, guests.size());
+                    assertTrue(guests.get(0).version() >= version, "an older list");
+                    assertNotNull(t.tree.guests().get(100));
+                    assertEquals(8, t.tree.guestConfig(100).size());
+                });
 
         // when
         for (int round = 0; round < ROUNDS; round++) {
@@ -178,13 +175,12 @@ class ConcurrentReadersTest {
         List<Future<?>> running = new ArrayList<>();
         for (int i = 0; i < READERS; i++) {
             running.add(
-                    pool.submit(
-                            () -> {
-                                while (!stop.get()) {
-                                    read.run();
-                                    reads.incrementAndGet();
-                                }
-                            }));
+                    pool.submit(() -> {
+                        while (!stop.get()) {
+                            read.run();
+                            reads.incrementAndGet();
+                        }
+                    }));
         }
         pool.shutdown();
         return running;

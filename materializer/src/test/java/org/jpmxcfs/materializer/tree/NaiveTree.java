@@ -276,12 +276,11 @@ final class NaiveTree {
     /** Guest ids to the paths of their configurations. */
     Map<Long, String> guests() {
         Map<Long, String> guests = new TreeMap<>();
-        items.forEach(
-                (path, item) -> {
-                    if (!item.isDirectory && guestId(path) != 0) {
-                        guests.put(guestId(path), path);
-                    }
-                });
+        items.forEach((path, item) -> {
+            if (!item.isDirectory && guestId(path) != 0) {
+                guests.put(guestId(path), path);
+            }
+        });
         return guests;
     }
 

@@ -81,10 +81,8 @@ class NaiveTwinTest {
             children.merge(expected.getKey().substring(0, slash), 1, Integer::sum);
         }
         assertEquals(bytes, tree.totalBytes(), message);
-        children.forEach(
-                (directory, count) ->
-                        assertEquals(
-                                count, tree.list(tree.find(directory).inode()).size(), message));
+        children.forEach((directory, count) ->
+                assertEquals(count, tree.list(tree.find(directory).inode()).size(), message));
         assertEquals(naive.guests(), guests(tree), message);
     }
 

@@ -74,11 +74,10 @@ class TreeListenerTest {
         assertEquals(mirror.entries.size(), mirror.names.size(), () -> "seed " + seed);
         mirror.entries.forEach(
                 (inode, entry) -> assertEquals(tree.get(inode), entry, () -> "seed " + seed));
-        mirror.names.forEach(
-                (name, inode) -> {
-                    Attributes entry = tree.get(inode);
-                    assertEquals(name, entry.parent() + "/" + entry.name(), () -> "seed " + seed);
-                });
+        mirror.names.forEach((name, inode) -> {
+            Attributes entry = tree.get(inode);
+            assertEquals(name, entry.parent() + "/" + entry.name(), () -> "seed " + seed);
+        });
     }
 
     @Test

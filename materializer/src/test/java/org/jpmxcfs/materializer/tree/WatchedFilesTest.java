@@ -15,12 +15,11 @@ class WatchedFilesTest {
     private String delta() {
         Map<String, Long> now = t.tree.watchedFiles().counts();
         Map<String, Long> delta = new LinkedHashMap<>();
-        now.forEach(
-                (path, count) -> {
-                    if (!count.equals(base.get(path))) {
-                        delta.put(path, count - base.get(path));
-                    }
-                });
+        now.forEach((path, count) -> {
+            if (!count.equals(base.get(path))) {
+                delta.put(path, count - base.get(path));
+            }
+        });
         base = now;
         return delta.toString();
     }

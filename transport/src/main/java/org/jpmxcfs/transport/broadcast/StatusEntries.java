@@ -158,15 +158,14 @@ public final class StatusEntries {
      */
     public Map<String, Map<String, Long>> versions() {
         Map<String, Map<String, Long>> versions = new TreeMap<>();
-        nodes.forEach(
-                (node, entries) -> {
-                    Map<String, Long> keys = new TreeMap<>();
-                    entries.forEach((key, value) -> keys.put(key, value.version));
-                    keys.keySet().removeIf(key -> key.startsWith(OWN_PREFIX));
-                    if (!keys.isEmpty() || entries.isEmpty() || node.equals(localNode)) {
-                        versions.put(node, keys);
-                    }
-                });
+        nodes.forEach((node, entries) -> {
+            Map<String, Long> keys = new TreeMap<>();
+            entries.forEach((key, value) -> keys.put(key, value.version));
+            keys.keySet().removeIf(key -> key.startsWith(OWN_PREFIX));
+            if (!keys.isEmpty() || entries.isEmpty() || node.equals(localNode)) {
+                versions.put(node, keys);
+            }
+        });
         return versions;
     }
 

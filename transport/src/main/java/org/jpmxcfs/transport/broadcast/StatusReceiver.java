@@ -49,15 +49,14 @@ public final class StatusReceiver {
 
     /** Other names may be known now, and a node may have got another one. */
     public void namesChanged() {
-        received.replaceAll(
-                (node, before) -> {
-                    String name = names.apply(node);
-                    if (name.isEmpty() || name.equals(before)) {
-                        return before;
-                    }
-                    entries.rename(Names.ofText(before), Names.ofText(name));
-                    return name;
-                });
+        received.replaceAll((node, before) -> {
+            String name = names.apply(node);
+            if (name.isEmpty() || name.equals(before)) {
+                return before;
+            }
+            entries.rename(Names.ofText(before), Names.ofText(name));
+            return name;
+        });
         for (int node : List.copyOf(early.keySet())) {
             if (!names.apply(node).isEmpty()) {
                 early.remove(node).forEach((key, value) -> receive(node, key, value));

@@ -287,9 +287,8 @@ public final class LocalSequencer implements Sequencer {
 
     private static boolean overlaps(String path, List<String> others) {
         return others.stream()
-                .anyMatch(
-                        other ->
-                                TreePaths.isWithin(path, other) || TreePaths.isWithin(other, path));
+                .anyMatch(other ->
+                        TreePaths.isWithin(path, other) || TreePaths.isWithin(other, path));
     }
 
     private Outcome order(Entry entry) throws JournalException {

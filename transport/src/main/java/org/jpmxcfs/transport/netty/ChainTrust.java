@@ -30,16 +30,11 @@ final class ChainTrust implements X509TrustManager {
 
     /** Trusts the authority with this SHA-256, whose certificate must be in the chain. */
     static ChainTrust byFingerprint(byte[] fingerprint) {
-        return new ChainTrust(
-                chain ->
-                        Arrays.stream(chain)
-                                .filter(
-                                        link ->
-                                                Arrays.equals(
-                                                        Certificates.fingerprint(link),
-                                                        fingerprint))
-                                .findFirst()
-                                .orElse(null));
+        return new ChainTrust(chain ->
+                Arrays.stream(chain)
+                        .filter(link -> Arrays.equals(Certificates.fingerprint(link), fingerprint))
+                        .findFirst()
+                        .orElse(null));
     }
 
     /** The reason for which an instance of this class refused, from the exception of TLS. */

@@ -62,11 +62,10 @@ public final class EnrolmentClient {
         AtomicBoolean isTimedOut = new AtomicBoolean();
         // One time limit for everything: a socket's own timeout restarts with each read.
         CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .execute(
-                        () -> {
-                            isTimedOut.set(true); // first: closing ends the wait below
-                            close(plain);
-                        });
+                .execute(() -> {
+                    isTimedOut.set(true); // first: closing ends the wait below
+                    close(plain);
+                });
         try (plain) {
             plain.connect(address);
             return exchange(plain, context, trust, request);

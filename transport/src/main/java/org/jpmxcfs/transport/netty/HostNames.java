@@ -189,9 +189,8 @@ final class HostNames implements AutoCloseable {
         }
         StringBuilder text = new StringBuilder();
         new TreeMap<>(known)
-                .forEach(
-                        (name, address) ->
-                                text.append(address.getHostAddress() + " " + name + "\n"));
+                .forEach((name, address) ->
+                        text.append(address.getHostAddress() + " " + name + "\n"));
         try {
             DurableFiles.replace(file.get(), text.toString().getBytes(StandardCharsets.ISO_8859_1));
         } catch (IOException e) {

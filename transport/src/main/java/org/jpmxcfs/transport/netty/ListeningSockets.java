@@ -161,18 +161,17 @@ final class ListeningSockets {
     private void bind(InetSocketAddress address) {
         ChannelFuture bound = bootstrap.bind(address);
         sockets.put(address.getAddress(), bound.channel());
-        bound.addListener(
-                done -> {
-                    String text = LinkText.address(address);
-                    if (done.isSuccess()) {
-                        trouble = Optional.empty();
-                        LOG.info("listening for other nodes on {}", text);
-                    } else if (sockets.remove(address.getAddress(), bound.channel())) {
-                        // No warning: behind address translation this is the normal state.
-                        LOG.debug("not listening on {}: {}", text, done.cause().getMessage());
-                        retry.set(RETRY_NANOS, System.nanoTime());
-                    }
-                });
+        bound.addListener(done -> {
+            String text = LinkText.address(address);
+            if (done.isSuccess()) {
+                trouble = Optional.empty();
+                LOG.info("listening for other nodes on {}", text);
+            } else if (sockets.remove(address.getAddress(), bound.channel())) {
+                // No warning: behind address translation this is the normal state.
+                LOG.debug("not listening on {}: {}", text, done.cause().getMessage());
+                retry.set(RETRY_NANOS, System.nanoTime());
+            }
+        });
     }
 
     void close() {

@@ -256,23 +256,22 @@ public final class NettyLinks implements Links, AutoCloseable {
     public void setAddresses(
             Map<Integer, List<LinkAddress>> configured,
             Map<Integer, List<LinkAddress>> additional) {
-        runOnLoop(
-                () -> {
-                    addresses = configured;
-                    detours = additional;
-                    // Also if it never dials: the name service may be down when it needs them.
-                    for (LinkAddress own : configured.getOrDefault(identity.nodeId(), List.of())) {
-                        var unused = resolve(own);
-                    }
-                    // Only those that it knows: connect() would end the link to an unknown leader.
-                    for (Member member : members) {
-                        PeerLink peerLink = byId.get(member.id());
-                        if (peerLink != null) {
-                            configure(peerLink, member);
-                        }
-                    }
-                    tickSoon();
-                });
+        runOnLoop(() -> {
+            addresses = configured;
+            detours = additional;
+            // Also if it never dials: the name service may be down when it needs them.
+            for (LinkAddress own : configured.getOrDefault(identity.nodeId(), List.of())) {
+                var unused = resolve(own);
+            }
+            // Only those that it knows: connect() would end the link to an unknown leader.
+            for (Member member : members) {
+                PeerLink peerLink = byId.get(member.id());
+                if (peerLink != null) {
+                    configure(peerLink, member);
+                }
+            }
+            tickSoon();
+        });
     }
 
     private void configure(PeerLink peerLink, Member member) {
@@ -533,12 +532,11 @@ public final class NettyLinks implements Links, AutoCloseable {
             unpublished.clear();
         }
         Map<String, byte[]> sent = new LinkedHashMap<>();
-        taken.forEach(
-                (key, next) -> {
-                    if (!next.isRetained() || store(key, next.value())) {
-                        sent.put(key, next.value());
-                    }
-                });
+        taken.forEach((key, next) -> {
+            if (!next.isRetained() || store(key, next.value())) {
+                sent.put(key, next.value());
+            }
+        });
         byId.values().forEach(peerLink -> peerLink.sendValues(sent));
         valuesDueNanos = System.nanoTime() + VALUES_PAUSE_NANOS * byId.size();
     }

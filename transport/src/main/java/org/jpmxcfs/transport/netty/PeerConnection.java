@@ -192,12 +192,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                                     }
                                 })
                         .connect(address)
-                        .addListener(
-                                connected -> {
-                                    if (!connected.isSuccess()) {
-                                        end(LinkText.describe(connected.cause()));
-                                    }
-                                })
+                        .addListener(connected -> {
+                            if (!connected.isSuccess()) {
+                                end(LinkText.describe(connected.cause()));
+                            }
+                        })
                         .channel();
     }
 
@@ -268,12 +267,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         links.tls
                 .trust
                 .dateTrouble(certificate.get())
-                .ifPresent(
-                        why ->
-                                links.log.warn(
-                                        certifiedNames,
-                                        "connection accepted despite a certificate problem: "
-                                                + why));
+                .ifPresent(why ->
+                        links.log.warn(
+                                certifiedNames,
+                                "connection accepted despite a certificate problem: " + why));
         if (isDialled) {
             LinkIdentity self = links.identity;
             sendNow(

@@ -88,16 +88,15 @@ final class Tls implements AutoCloseable {
 
         @Override
         public void execute(Runnable task) {
-            handshakes.execute(
-                    () -> {
-                        try {
-                            if (!isCancelled) {
-                                task.run();
-                            }
-                        } finally {
-                            pendingCount.decrementAndGet();
-                        }
-                    });
+            handshakes.execute(() -> {
+                try {
+                    if (!isCancelled) {
+                        task.run();
+                    }
+                } finally {
+                    pendingCount.decrementAndGet();
+                }
+            });
             pendingCount.incrementAndGet();
             hasBegun = true;
         }
@@ -132,12 +131,8 @@ final class Tls implements AutoCloseable {
         } else {
             engine.setWantClientAuth(true);
             // Without a common one the handshake goes on, and the answer to the greeting says so.
-            engine.setHandshakeApplicationProtocolSelector(
-                    (any, offered) ->
-                            LINK_PROTOCOLS.stream()
-                                    .filter(offered::contains)
-                                    .findFirst()
-                                    .orElse(""));
+            engine.setHandshakeApplicationProtocolSelector((any, offered) ->
+                    LINK_PROTOCOLS.stream().filter(offered::contains).findFirst().orElse(""));
         }
         SslHandler handler = new SslHandler(engine, handshake);
         handler.setHandshakeTimeoutMillis(0); // the whole handshake has a limit elsewhere

@@ -66,11 +66,10 @@ class GuestPropertiesTest {
             view.withGuest(guest, "name: a" + guest + "\n");
         }
         AtomicInteger read = new AtomicInteger();
-        view.beforeGuestConfig(
-                () -> {
-                    read.incrementAndGet();
-                    return null;
-                });
+        view.beforeGuestConfig(() -> {
+            read.incrementAndGet();
+            return null;
+        });
         assertEquals(1_000, all("name").size());
         assertEquals(1_000, read.get());
         // when

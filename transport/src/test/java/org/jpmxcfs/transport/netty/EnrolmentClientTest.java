@@ -58,15 +58,13 @@ class EnrolmentClientTest {
     @Test
     void shouldSayWhenTheDeskFails() throws IOException {
         try (TestNode throwing =
-                        with(
-                                (request, from) -> {
-                                    throw new IllegalStateException("broken by a test");
-                                });
+                        with((request, from) -> {
+                            throw new IllegalStateException("broken by a test");
+                        });
                 TestNode large =
-                        with(
-                                (request, from) ->
-                                        CompletableFuture.completedFuture(
-                                                new byte[EnrolmentService.ANSWER_BYTES_MAX + 1]))) {
+                        with((request, from) ->
+                                CompletableFuture.completedFuture(
+                                        new byte[EnrolmentService.ANSWER_BYTES_MAX + 1]))) {
             assertFails("the other node refused: the join request could not be answered", throwing);
             assertFails(
                     "the other node refused: the join request could not be answered: the answer to the join request is too large (",
@@ -138,14 +136,13 @@ class EnrolmentClientTest {
     private void assertFails(String text, SSLServerSocket server, byte[] answer) {
         server.setNeedClientAuth(false);
         FutureTask<Void> answering =
-                new FutureTask<>(
-                        () -> {
-                            try (RawLink link = new RawLink(server.accept())) {
-                                link.read();
-                                link.writeBytes(answer);
-                            }
-                            return null;
-                        });
+                new FutureTask<>(() -> {
+                    try (RawLink link = new RawLink(server.accept())) {
+                        link.read();
+                        link.writeBytes(answer);
+                    }
+                    return null;
+                });
         new Thread(answering).start();
         assertFails(text, (InetSocketAddress) server.getLocalSocketAddress());
     }

@@ -400,10 +400,8 @@ class HostilePeerTest {
         try (TestNode last = new TestNode(cluster.identity(64))) {
             last.connect(
                     IntStream.range(1, 64)
-                            .mapToObj(
-                                    id ->
-                                            new Member(
-                                                    id, "node" + id, "127.0.0.1", closedPort, true))
+                            .mapToObj(id ->
+                                    new Member(id, "node" + id, "127.0.0.1", closedPort, true))
                             .toArray(Member[]::new));
 
             for (int i = 0; i < 2 * 63; i++) { // on two links

@@ -357,13 +357,12 @@ class NettyLinksTest {
     @Test
     void shouldNotTakeAStopOfThisProcessForSilenceOfOthers() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1))) {
-            one.onLoop(
-                    () -> {
-                        one.links.advance(System.nanoTime());
-                        long before = one.links.nanos;
-                        one.links.advance(System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
-                        assertEquals(TimeUnit.MILLISECONDS.toNanos(250), one.links.nanos - before);
-                    });
+            one.onLoop(() -> {
+                one.links.advance(System.nanoTime());
+                long before = one.links.nanos;
+                one.links.advance(System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
+                assertEquals(TimeUnit.MILLISECONDS.toNanos(250), one.links.nanos - before);
+            });
         }
     }
 
@@ -371,20 +370,16 @@ class NettyLinksTest {
     void shouldKeepOneValueOfAKeyWhileTheLoopIsHeldUp() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1))) {
             SingleThreadEventExecutor loop = (SingleThreadEventExecutor) one.links.loop;
-            one.onLoop(
-                    () -> {
-                        for (int i = 0; i < 100; i++) {
-                            one.publish("key", "value " + i);
-                        }
-                        assertTrue(loop.pendingTasks() < 10, loop.pendingTasks() + " tasks");
-                    });
-            one.onLoop(
-                    () ->
-                            assertEquals(
-                                    "value 99",
-                                    new String(
-                                            one.links.values.get("key"),
-                                            StandardCharsets.US_ASCII)));
+            one.onLoop(() -> {
+                for (int i = 0; i < 100; i++) {
+                    one.publish("key", "value " + i);
+                }
+                assertTrue(loop.pendingTasks() < 10, loop.pendingTasks() + " tasks");
+            });
+            one.onLoop(() ->
+                    assertEquals(
+                            "value 99",
+                            new String(one.links.values.get("key"), StandardCharsets.US_ASCII)));
         }
     }
 
@@ -399,11 +394,10 @@ class NettyLinksTest {
             two.connect(one);
             Await.until("all are told", () -> two.published.size() == NettyLinks.KEYS_MAX);
 
-            one.onLoop(
-                    () -> {
-                        one.publish("key0", "");
-                        one.publish("further", "value");
-                    });
+            one.onLoop(() -> {
+                one.publish("key0", "");
+                one.publish("further", "value");
+            });
 
             two.awaitPublished(1, "further", "value");
             assertEquals("", two.published.get("1/key0"));
@@ -419,11 +413,10 @@ class NettyLinksTest {
             one.awaitUp(2);
             two.awaitUp(1);
 
-            two.onLoop(
-                    () -> {
-                        two.publish("key", "last");
-                        two.links.close();
-                    });
+            two.onLoop(() -> {
+                two.publish("key", "last");
+                two.links.close();
+            });
 
             one.awaitPublished(2, "key", "last");
         }

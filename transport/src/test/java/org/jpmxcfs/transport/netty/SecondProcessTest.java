@@ -62,13 +62,12 @@ class SecondProcessTest {
 
             awaitExcluded(copy);
             three.awaitDown(2);
-            copy.onLoop(
-                    () ->
-                            assertTrue(
-                                    copy.links.paths().stream()
-                                            .filter(path -> path.peer.member().id() == 3)
-                                            .allMatch(path -> path.restNanos() == Long.MAX_VALUE),
-                                    "it does not dial node3 again"));
+            copy.onLoop(() ->
+                    assertTrue(
+                            copy.links.paths().stream()
+                                    .filter(path -> path.peer.member().id() == 3)
+                                    .allMatch(path -> path.restNanos() == Long.MAX_VALUE),
+                            "it does not dial node3 again"));
         }
     }
 
@@ -88,11 +87,10 @@ class SecondProcessTest {
             Await.until(
                     "the copy has declined",
                     () -> copy.links.status().get(1).fault().contains("as a second process"));
-            copy.onLoop(
-                    () -> {
-                        copy.links.nanos += Times.stranded().strandedNanos() + 1;
-                        copy.links.exclusion.tick();
-                    });
+            copy.onLoop(() -> {
+                copy.links.nanos += Times.stranded().strandedNanos() + 1;
+                copy.links.exclusion.tick();
+            });
 
             assertTrue(copy.links.exclusionTrouble().isPresent());
             assertEquals(List.of(), List.copyOf(copy.changes));

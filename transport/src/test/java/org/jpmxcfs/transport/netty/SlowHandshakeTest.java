@@ -73,11 +73,10 @@ class SlowHandshakeTest {
             List<PeerConnection> waiting =
                     busy.fromLoop(() -> List.copyOf(busy.links.unidentified));
 
-            busy.onLoop(
-                    () -> {
-                        busy.links.nanos += TimeUnit.MILLISECONDS.toNanos(2 * LIMIT_MILLIS);
-                        waiting.forEach(PeerConnection::tick);
-                    });
+            busy.onLoop(() -> {
+                busy.links.nanos += TimeUnit.MILLISECONDS.toNanos(2 * LIMIT_MILLIS);
+                waiting.forEach(PeerConnection::tick);
+            });
 
             assertFalse(waiting.isEmpty());
             assertEquals(waiting, busy.fromLoop(() -> List.copyOf(busy.links.unidentified)));
@@ -99,11 +98,10 @@ class SlowHandshakeTest {
 
     private void block(TestNode node) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
-        node.links.tls.handshakes.execute(
-                () -> {
-                    begun.complete(null);
-                    release.join();
-                });
+        node.links.tls.handshakes.execute(() -> {
+            begun.complete(null);
+            release.join();
+        });
         begun.orTimeout(10, TimeUnit.MINUTES).join();
     }
 

@@ -90,12 +90,11 @@ class StandInLoopTest {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
         Future<Boolean> task =
-                loop.submit(
-                        () -> {
-                            begun.complete(null);
-                            released.join();
-                            return loop.inEventLoop();
-                        });
+                loop.submit(() -> {
+                    begun.complete(null);
+                    released.join();
+                    return loop.inEventLoop();
+                });
         begun.join();
 
         // when the work ends during that task
@@ -124,10 +123,8 @@ class StandInLoopTest {
                     begun.complete(null);
                     disk.join();
                 };
-        loop.execute(
-                () ->
-                        ((BlockingLoop) loop)
-                                .runBlocking(work, () -> done.complete(loop.inEventLoop())));
+        loop.execute(() ->
+                ((BlockingLoop) loop).runBlocking(work, () -> done.complete(loop.inEventLoop())));
         begun.join();
         return done;
     }

@@ -92,11 +92,10 @@ final class TestNode implements LinkListener, AutoCloseable {
     }
 
     void send(int to, Message message) {
-        onLoop(
-                () -> {
-                    links.send(to, message);
-                    links.flush();
-                });
+        onLoop(() -> {
+            links.send(to, message);
+            links.flush();
+        });
     }
 
     void publish(String key, String value) {

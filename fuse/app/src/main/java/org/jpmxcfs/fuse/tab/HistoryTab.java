@@ -110,15 +110,11 @@ public record HistoryTab(
 
     /** Who set each present setting of a guest. */
     public TabBlame blame(TabUser user, long guest) throws IOException {
-        return read(
-                reader -> {
-                    HistoryView view = reader.view();
-                    return TabBlame.of(
-                            node,
-                            view,
-                            present(view, user, guest),
-                            new AllowList(user, view, node));
-                });
+        return read(reader -> {
+            HistoryView view = reader.view();
+            return TabBlame.of(
+                    node, view, present(view, user, guest), new AllowList(user, view, node));
+        });
     }
 
     /**
@@ -133,11 +129,10 @@ public record HistoryTab(
 
     /** The same, and announces the undo if that is asked for. */
     public TabUndo undo(TabRequests.PlanUndo asked) throws IOException {
-        return read(
-                reader -> {
-                    GuestLife guest = present(reader.view(), asked.user(), asked.guest());
-                    return tree.readInOneLook(files -> plan(reader, files, guest, asked));
-                });
+        return read(reader -> {
+            GuestLife guest = present(reader.view(), asked.user(), asked.guest());
+            return tree.readInOneLook(files -> plan(reader, files, guest, asked));
+        });
     }
 
     /** Plans to undo a whole change, of which the user sees at least a part. */
@@ -347,12 +342,11 @@ public record HistoryTab(
                         .filter(one -> one.isOf(guest) && GuestPath.parse(one.path()) != null)
                         .filter(one -> !AllowList.isFromBefore(one, guest))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new RefusedException(
-                                                "%s has no change %d of its settings"
-                                                        .formatted(guest.key(), number),
-                                                ""));
+                        .orElseThrow(() ->
+                                new RefusedException(
+                                        "%s has no change %d of its settings"
+                                                .formatted(guest.key(), number),
+                                        ""));
         // One file only: the change may have touched others, which the user may not see.
         UndoOptions options =
                 new UndoOptions(
@@ -434,12 +428,10 @@ public record HistoryTab(
         return refused.offer()
                 .filter(plan -> plan.changes().size() == 2)
                 .map(plan -> plan.changes().get(0).label())
-                .map(
-                        newest ->
-                                new RefusedException(
-                                        refused.reason(),
-                                        "undo change %s first, or %s"
-                                                .formatted(newest, refused.remedy())))
+                .map(newest ->
+                        new RefusedException(
+                                refused.reason(),
+                                "undo change %s first, or %s".formatted(newest, refused.remedy())))
                 .orElse(refused);
     }
 }

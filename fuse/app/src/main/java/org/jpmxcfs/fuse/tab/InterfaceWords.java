@@ -62,7 +62,8 @@ final class InterfaceWords {
                     shared=Shared|snapshot=Snapshot|sockets=Sockets|sshkeys=SSH key
                     startup=Start/Shutdown order|state=Request State|storage=Storage|strict=Strict
                     swap=Swap|tag=Tag|tags=Tag|target=Target|type=Type|users=Member|vcpus=VCPUs
-                    vga=Display|vmid=Guest|vms=Guest|zone=Zone""");
+                    vga=Display|vmid=Guest|vms=Guest|zone=Zone\
+                    """);
 
     /** By the name of a guest's setting without its number. */
     private static final Map<String, String> DEVICES =
@@ -71,19 +72,22 @@ final class InterfaceWords {
                     audio=Audio Device|dev=Device|efidisk=EFI Disk|hostpci=PCI Device|ide=Hard Disk
                     ipconfig=IP Config|mp=Mount Point|net=Network Device|sata=Hard Disk
                     scsi=Hard Disk|serial=Serial Port|tpmstate=TPM State|unused=Unused Disk
-                    usb=USB Device|virtio=Hard Disk""");
+                    usb=USB Device|virtio=Hard Disk\
+                    """);
 
     private static final Map<String, String> CONTENTS =
             table(
                     """
                     backup=Backup|images=Disk image|import=Import|iso=ISO image|rootdir=Container
-                    snippets=Snippets|vztmpl=Container template""");
+                    snippets=Snippets|vztmpl=Container template\
+                    """);
 
     private static final Map<String, String> CONDITIONS =
             table(
                     """
                     dest=Destination|dport=D.Port|i=Interface|icmp-type=ICMP type|log=Log level
-                    p=Protocol|source=Source|sport=S.Port""");
+                    p=Protocol|source=Source|sport=S.Port\
+                    """);
 
     private static final Pattern CONDITION = Pattern.compile(" -(\\S+) ");
     private static final Pattern RULE =

@@ -174,12 +174,8 @@ public record TabPlan(
         }
         Map<String, String> values = object.map(ConfigObject::settings).orElse(Map.of());
         return edit.settings().stream()
-                .allMatch(
-                        it ->
-                                isAsBefore(
-                                        edit.key(),
-                                        it,
-                                        Optional.ofNullable(values.get(it.name()))));
+                .allMatch(it ->
+                        isAsBefore(edit.key(), it, Optional.ofNullable(values.get(it.name()))));
     }
 
     private static boolean isAsBefore(ObjectKey key, SettingChange change, Optional<String> now) {
@@ -206,10 +202,8 @@ public record TabPlan(
                                 ? earlier
                                 : change.removed());
         return IntStream.range(0, earlier.size())
-                .allMatch(
-                        i ->
-                                !placed.contains(earlier.get(i))
-                                        || earlier.get(i).equals(later.get(i)));
+                .allMatch(i ->
+                        !placed.contains(earlier.get(i)) || earlier.get(i).equals(later.get(i)));
     }
 
     /** The route of the guest that owns a file. A destroyed one has none: its id may be reused. */

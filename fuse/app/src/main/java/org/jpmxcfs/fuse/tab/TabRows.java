@@ -369,13 +369,12 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
         boolean remains = change.effect() == Effect.CHANGED && !isFileRemoved;
         return change.settings().stream()
                 .filter(setting -> !isBookkeeping(key, setting.name()))
-                .map(
-                        setting ->
-                                whole(
-                                        key,
-                                        isPlain ? "" : section + ": ",
-                                        setting,
-                                        remains && setting.after().isEmpty()))
+                .map(setting ->
+                        whole(
+                                key,
+                                isPlain ? "" : section + ": ",
+                                setting,
+                                remains && setting.after().isEmpty()))
                 .toList();
     }
 

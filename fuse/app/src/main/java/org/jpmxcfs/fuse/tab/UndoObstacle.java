@@ -84,11 +84,9 @@ record UndoObstacle(TabUser user, AllowList allowed, HistoryView view) {
     /** Names the first setting of a visible object whose value the browser may not get. */
     static Optional<String> maskedValueIn(ObjectChange object) {
         return object.settings().stream()
-                .filter(
-                        it ->
-                                !AllowList.showsValues(
-                                        new ObjectChange(
-                                                object.key(), object.effect(), List.of(it))))
+                .filter(it ->
+                        !AllowList.showsValues(
+                                new ObjectChange(object.key(), object.effect(), List.of(it))))
                 .findFirst()
                 .map(it -> ofMasked(object.key().kind(), it.name()));
     }

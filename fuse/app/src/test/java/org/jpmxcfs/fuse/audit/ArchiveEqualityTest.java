@@ -267,18 +267,16 @@ class ArchiveEqualityTest {
         byte[] chainBefore = Files.readAllBytes(chain);
         long recordBefore = archived.node().archive.state().orElseThrow().records().lastIndex();
         archived.node().archiveAll();
-        archived.restart(
-                () -> {
-                    try (ChronicleJournal records =
-                            ChronicleJournal.open(
-                                    JournalConfig.of(archive, "boot-1"), InstantSource.system())) {
-                        records.truncateFrom(
-                                random.nextLong(recordBefore + 1, records.lastIndex() + 2));
-                        Files.write(chain, chainBefore);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
+        archived.restart(() -> {
+            try (ChronicleJournal records =
+                    ChronicleJournal.open(
+                            JournalConfig.of(archive, "boot-1"), InstantSource.system())) {
+                records.truncateFrom(random.nextLong(recordBefore + 1, records.lastIndex() + 2));
+                Files.write(chain, chainBefore);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
         archived.node().archive.load();
         assertEquals("", archived.node().archive.trouble());
     }
@@ -401,10 +399,9 @@ class ArchiveEqualityTest {
 
     private static List<PathChange> lastingSteps(OpenPast past) throws IOException {
         return past.changesOf("").stream()
-                .filter(
-                        step ->
-                                !BackgroundPaths.isEphemeral(step.path())
-                                        || !BackgroundPaths.isEphemeral(step.place()))
+                .filter(step ->
+                        !BackgroundPaths.isEphemeral(step.path())
+                                || !BackgroundPaths.isEphemeral(step.place()))
                 .toList();
     }
 

@@ -160,12 +160,11 @@ class ArchivedHistoryTest {
         cluster.node().write("replaced.txt", "text");
         cluster.node().archiveAll();
         Path archive = cluster.data().archive().directory();
-        cluster.restart(
-                () -> {
-                    Path earlier = directory.resolve("earlier");
-                    copy(archive, earlier.resolve(cluster.data().path().relativize(archive)));
-                    copy(earlier, cluster.data().path());
-                });
+        cluster.restart(() -> {
+            Path earlier = directory.resolve("earlier");
+            copy(archive, earlier.resolve(cluster.data().path().relativize(archive)));
+            copy(earlier, cluster.data().path());
+        });
         work();
         cluster.node().archive.load();
         assertTrue(cluster.node().archive.filling().isUrgent());
@@ -279,13 +278,12 @@ class ArchivedHistoryTest {
                 cluster.node().archive.state().orElseThrow().records().segments().get(1).file();
         List<CommandRun> runs = new ArrayList<>();
 
-        cluster.restart(
-                () -> {
-                    overwriteEnd(damaged);
-                    runs.add(run("journal", "verify"));
-                    runs.add(run("journal", "repair", "--yes"));
-                    runs.add(run("journal", "verify"));
-                });
+        cluster.restart(() -> {
+            overwriteEnd(damaged);
+            runs.add(run("journal", "verify"));
+            runs.add(run("journal", "repair", "--yes"));
+            runs.add(run("journal", "verify"));
+        });
         cluster.node().archiveAll();
 
         assertTrue(

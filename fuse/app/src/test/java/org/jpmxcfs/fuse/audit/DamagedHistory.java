@@ -168,11 +168,10 @@ final class DamagedHistory {
             if (isRedactedFirst) {
                 redact(node, password);
             }
-            node.restart(
-                    () -> {
-                        run(data, "journal", "repair", "--yes");
-                        run(data, "journal", "verify");
-                    });
+            node.restart(() -> {
+                run(data, "journal", "repair", "--yes");
+                run(data, "journal", "verify");
+            });
             maintain(node);
             assertEquals("", node.node().archive.trouble());
             assertHistory(data, isOnlyCopy);
@@ -263,12 +262,10 @@ final class DamagedHistory {
             List<Path> files =
                     all.filter(Files::isRegularFile)
                             .filter(file -> file.toFile().length() > 0)
-                            .filter(
-                                    file ->
-                                            !OF_THE_TREE
-                                                    .matcher(
-                                                            data.path().relativize(file).toString())
-                                                    .matches())
+                            .filter(file ->
+                                    !OF_THE_TREE
+                                            .matcher(data.path().relativize(file).toString())
+                                            .matches())
                             .filter(file -> isOfRecords == file.toString().contains(".cq4"))
                             .sorted()
                             .toList();

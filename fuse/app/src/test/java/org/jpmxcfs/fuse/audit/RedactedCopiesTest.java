@@ -390,10 +390,8 @@ class RedactedCopiesTest {
     private static String escaped(String text) {
         StringBuilder line = new StringBuilder();
         text.chars()
-                .forEach(
-                        c ->
-                                line.append(
-                                        c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c)));
+                .forEach(c ->
+                        line.append(c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c)));
         return line.toString();
     }
 

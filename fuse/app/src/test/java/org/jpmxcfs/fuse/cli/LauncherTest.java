@@ -798,7 +798,8 @@ class LauncherTest {
                 jpmxcfs: skipped some or all tests of these classes:
                   needs root: FlushTest, MountIT
                   needs the package git: DriftTest
-                jpmxcfs: 6 tests passed in 0 s; others were skipped, see above""",
+                jpmxcfs: 6 tests passed in 0 s; others were skipped, see above\
+                """,
                 summary.replaceFirst("in \\d+ s", "in 0 s"));
     }
 

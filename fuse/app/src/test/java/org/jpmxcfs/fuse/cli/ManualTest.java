@@ -43,10 +43,7 @@ class ManualTest {
     void shouldShowAnExampleOnEachPage() {
         assertFalse(pages.isEmpty());
         pages.values()
-                .forEach(
-                        page ->
-                                assertTrue(
-                                        page.contains("\njpmxcfs ") || page.contains("sudo"),
-                                        page));
+                .forEach(page ->
+                        assertTrue(page.contains("\njpmxcfs ") || page.contains("sudo"), page));
     }
 }

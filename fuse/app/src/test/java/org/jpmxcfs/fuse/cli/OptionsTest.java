@@ -43,24 +43,19 @@ class OptionsTest {
 
         List<OptionSpec> refused =
                 optionsOf(find(words)).stream()
-                        .filter(
-                                option ->
-                                        Collections.disjoint(
-                                                allowed, Arrays.asList(option.names())))
+                        .filter(option ->
+                                Collections.disjoint(allowed, Arrays.asList(option.names())))
                         .toList();
 
         assertFalse(refused.isEmpty());
         assertAll(
                 refused.stream()
-                        .map(
-                                option ->
-                                        () ->
-                                                assertEquals(
-                                                        CommandLine.ExitCode.USAGE,
-                                                        requireReason(
-                                                                words,
-                                                                option,
-                                                                " has no effect beside "))));
+                        .map(option ->
+                                () ->
+                                        assertEquals(
+                                                CommandLine.ExitCode.USAGE,
+                                                requireReason(
+                                                        words, option, " has no effect beside "))));
     }
 
     @Test

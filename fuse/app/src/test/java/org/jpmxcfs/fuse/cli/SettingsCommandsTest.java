@@ -209,13 +209,9 @@ class SettingsCommandsTest {
                                 "settings WHERE setting = 'memory'",
                                 "changes WHERE change = 24")
                         .map(view -> run("query", "SELECT * FROM " + view, "--json"))
-                        .map(
-                                run ->
-                                        run.out()
-                                                        .replaceAll(
-                                                                "2024-11-2\\d \\d\\d:\\d\\d:\\d\\d",
-                                                                "T")
-                                                + run.err())
+                        .map(run ->
+                                run.out().replaceAll("2024-11-2\\d \\d\\d:\\d\\d:\\d\\d", "T")
+                                        + run.err())
                         .reduce("", String::concat));
     }
 

@@ -81,13 +81,10 @@ record HistoryLayout(
      */
     long lastBefore(RandomDamage damage) {
         return harmed(damage)
-                .mapToLong(
-                        span -> {
-                            Long checkpoint = checkpoints.ceiling(span.first());
-                            return checkpoint == null
-                                    ? span.last()
-                                    : Math.min(span.last(), checkpoint - 1);
-                        })
+                .mapToLong(span -> {
+                    Long checkpoint = checkpoints.ceiling(span.first());
+                    return checkpoint == null ? span.last() : Math.min(span.last(), checkpoint - 1);
+                })
                 .min()
                 .orElse(lastIndex);
     }

@@ -351,14 +351,11 @@ final class RecoveryCase {
                     RecoveryProperty.NAMED_LOSS_IS_TRUE,
                     first <= last
                             && lives.stream()
-                                    .filter(
-                                            one ->
-                                                    one.equals(life)
-                                                            || one.indexOf(served.tree()) >= 0)
-                                    .anyMatch(
-                                            one ->
-                                                    one.indexOf(served.tree()) < first
-                                                            && last <= one.lastIndex()));
+                                    .filter(one ->
+                                            one.equals(life) || one.indexOf(served.tree()) >= 0)
+                                    .anyMatch(one ->
+                                            one.indexOf(served.tree()) < first
+                                                    && last <= one.lastIndex()));
         }
     }
 
@@ -475,11 +472,10 @@ final class RecoveryCase {
             Optional<TreeImage> read = Optional.ofNullable(after.get(index));
             expect(
                     RecoveryProperty.REPAIR_KEEPS_LATER_HISTORY,
-                    read.filter(
-                                    tree ->
-                                            index < firstExact
-                                                    ? tree.hasOnlyContentsOf(whole)
-                                                    : tree.standsFor(whole))
+                    read.filter(tree ->
+                                    index < firstExact
+                                            ? tree.hasOnlyContentsOf(whole)
+                                            : tree.standsFor(whole))
                             .isPresent());
         }
     }
@@ -566,22 +562,19 @@ final class RecoveryCase {
     }
 
     private void judgeAnswers(Map<Long, List<TreeImage>> answers) {
-        answers.forEach(
-                (index, trees) -> {
-                    TreeImage served = life.treeAt(index);
-                    for (TreeImage tree : trees) {
-                        boolean isRight = tree.answersAs(served);
-                        if (!isRight) {
-                            transcript.add(
-                                    "entry %d, answer %d: %s"
-                                            .formatted(
-                                                    index,
-                                                    trees.indexOf(tree),
-                                                    tree.differenceTo(served)));
-                        }
-                        expect(RecoveryProperty.PAST_IS_RIGHT_OR_REFUSED, isRight);
-                    }
-                });
+        answers.forEach((index, trees) -> {
+            TreeImage served = life.treeAt(index);
+            for (TreeImage tree : trees) {
+                boolean isRight = tree.answersAs(served);
+                if (!isRight) {
+                    transcript.add(
+                            "entry %d, answer %d: %s"
+                                    .formatted(
+                                            index, trees.indexOf(tree), tree.differenceTo(served)));
+                }
+                expect(RecoveryProperty.PAST_IS_RIGHT_OR_REFUSED, isRight);
+            }
+        });
     }
 
     private void judgeRebuild() throws IOException {

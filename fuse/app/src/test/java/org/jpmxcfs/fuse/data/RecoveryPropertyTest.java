@@ -214,22 +214,20 @@ class RecoveryPropertyTest {
         StringBuilder summary =
                 new StringBuilder("repeat a seed with -Drecovery.seeds=1 -Drecovery.first=SEED\n");
         StringBuilder details = new StringBuilder();
-        failures.forEach(
-                (property, failed) -> {
-                    summary.append(
-                            "%s fails for %d of %d seeds: %s%n"
-                                    .formatted(
-                                            property,
-                                            failed.size(),
-                                            judgedCounts.get(property),
-                                            failed.stream().map(Failure::seed).toList()));
-                    for (Failure one : failed.stream().limit(TRANSCRIPTS_MAX).toList()) {
-                        details.append(
-                                "%n=== %s, seed %d%n%s"
-                                        .formatted(
-                                                property, one.seed(), one.transcript().indent(2)));
-                    }
-                });
+        failures.forEach((property, failed) -> {
+            summary.append(
+                    "%s fails for %d of %d seeds: %s%n"
+                            .formatted(
+                                    property,
+                                    failed.size(),
+                                    judgedCounts.get(property),
+                                    failed.stream().map(Failure::seed).toList()));
+            for (Failure one : failed.stream().limit(TRANSCRIPTS_MAX).toList()) {
+                details.append(
+                        "%n=== %s, seed %d%n%s"
+                                .formatted(property, one.seed(), one.transcript().indent(2)));
+            }
+        });
         return summary.append(details).toString();
     }
 }

@@ -89,18 +89,15 @@ record TreeImage(Map<String, String> contents) {
     boolean hasOnlyContentsOf(TreeImage whole) {
         return files().stream()
                 .filter(path -> contents.get(path).chars().anyMatch(c -> c != PLACEHOLDER))
-                .allMatch(
-                        path ->
-                                standsFor(
-                                        contents.get(path), whole.contents.getOrDefault(path, "")));
+                .allMatch(path ->
+                        standsFor(contents.get(path), whole.contents.getOrDefault(path, "")));
     }
 
     private static boolean standsFor(String content, String whole) {
         return content.length() == whole.length()
                 && IntStream.range(0, whole.length())
-                        .allMatch(
-                                i ->
-                                        content.charAt(i) == whole.charAt(i)
-                                                || content.charAt(i) == PLACEHOLDER);
+                        .allMatch(i ->
+                                content.charAt(i) == whole.charAt(i)
+                                        || content.charAt(i) == PLACEHOLDER);
     }
 }

@@ -303,9 +303,8 @@ class AccessTest {
                         "referrer-policy", "no-referrer",
                         "cross-origin-resource-policy", "same-origin",
                         "cross-origin-opener-policy", "same-origin")
-                .forEach(
-                        (name, value) ->
-                                assertEquals(List.of(value), headers.allValues(name), name));
+                .forEach((name, value) ->
+                        assertEquals(List.of(value), headers.allValues(name), name));
     }
 
     @Test

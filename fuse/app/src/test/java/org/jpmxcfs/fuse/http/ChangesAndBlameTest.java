@@ -72,10 +72,8 @@ class ChangesAndBlameTest {
     void shouldGiveLongListsWholeOnShorterPages() throws Exception {
         String rules =
                 IntStream.range(0, 3_000)
-                        .mapToObj(
-                                i ->
-                                        "IN DROP -p tcp -dport %d # %s\n"
-                                                .formatted(i, "x".repeat(280)))
+                        .mapToObj(i ->
+                                "IN DROP -p tcp -dport %d # %s\n".formatted(i, "x".repeat(280)))
                         .collect(Collectors.joining());
         node.files().makeDirectoriesAbove("firewall/cluster.fw");
         for (int port = 1; port <= 7; port++) {

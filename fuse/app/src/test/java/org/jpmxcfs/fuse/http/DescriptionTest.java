@@ -207,12 +207,11 @@ class DescriptionTest {
         description
                 .get("paths")
                 .fieldNames()
-                .forEachRemaining(
-                        path -> {
-                            if (isUnknown(path)) {
-                                unknown.add(path);
-                            }
-                        });
+                .forEachRemaining(path -> {
+                    if (isUnknown(path)) {
+                        unknown.add(path);
+                    }
+                });
 
         assertEquals(Set.of(), unknown);
         assertEquals("3.1.0", description.get("openapi").asText());

@@ -134,12 +134,11 @@ class ClusterChangesTest {
         Map<String, String> after = normalized(StoppedMachine.files(machine));
         Set<String> different = new TreeSet<>(expected.keySet());
         different.addAll(after.keySet());
-        different.removeIf(
-                path ->
-                        expected.getOrDefault(path, "").equals(after.getOrDefault(path, ""))
-                                || path.equals("corosync.conf")
-                                || isMadeAgain(path)
-                                || leftOut.stream().anyMatch(line -> line.startsWith(path)));
+        different.removeIf(path ->
+                expected.getOrDefault(path, "").equals(after.getOrDefault(path, ""))
+                        || path.equals("corosync.conf")
+                        || isMadeAgain(path)
+                        || leftOut.stream().anyMatch(line -> line.startsWith(path)));
         assertEquals(Set.of(), different, leftOut::toString);
     }
 
@@ -150,36 +149,28 @@ class ClusterChangesTest {
     /** The files with their lines, and the items in these, in alphabetical order. */
     private static Map<String, String> normalized(Map<String, String> files) {
         Map<String, String> sorted = new TreeMap<>();
-        files.forEach(
-                (path, text) ->
-                        sorted.put(
-                                path,
-                                text.lines()
-                                        .filter(line -> !line.isBlank())
-                                        .map(
-                                                line ->
-                                                        String.join(
-                                                                ",",
-                                                                new TreeSet<>(
-                                                                        List.of(
-                                                                                line.strip()
-                                                                                        .split(
-                                                                                                "[,\\s]+")))))
-                                        .sorted()
-                                        .collect(Collectors.joining("\n"))));
+        files.forEach((path, text) ->
+                sorted.put(
+                        path,
+                        text.lines()
+                                .filter(line -> !line.isBlank())
+                                .map(line ->
+                                        String.join(
+                                                ",",
+                                                new TreeSet<>(
+                                                        List.of(line.strip().split("[,\\s]+")))))
+                                .sorted()
+                                .collect(Collectors.joining("\n"))));
         return sorted;
     }
 
     /** The files that have one of these texts in their path or content. */
     private static List<String> naming(Map<String, String> files, List<String> texts) {
         return files.entrySet().stream()
-                .filter(
-                        file ->
-                                texts.stream()
-                                        .anyMatch(
-                                                text ->
-                                                        (file.getKey() + "\n" + file.getValue())
-                                                                .contains(text)))
+                .filter(file ->
+                        texts.stream()
+                                .anyMatch(text ->
+                                        (file.getKey() + "\n" + file.getValue()).contains(text)))
                 .map(Map.Entry::getKey)
                 .toList();
     }

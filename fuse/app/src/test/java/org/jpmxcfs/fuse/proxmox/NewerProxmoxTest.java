@@ -204,9 +204,8 @@ class NewerProxmoxTest {
         results.add(node.restored(random.nextInt(STEPS)));
         node.undos().forEach(undo -> undo.ifPresent(plan -> results.add(node.after(plan.files()))));
         for (Map<String, String> result : results) {
-            result.forEach(
-                    (path, text) ->
-                            assertEquals(uidIn(tree.getOrDefault(path, text)), uidIn(text), path));
+            result.forEach((path, text) ->
+                    assertEquals(uidIn(tree.getOrDefault(path, text)), uidIn(text), path));
         }
     }
 
@@ -290,11 +289,10 @@ class NewerProxmoxTest {
     private static Set<String> objectsWithMarks(Map<String, String> tree) {
         return Novelty.linesOf(tree).stream()
                 .filter(line -> line.contains(Novelty.MARK))
-                .map(
-                        line ->
-                                line.replaceFirst(
-                                        "(.* \\| (?:acl:.:[^:]*|(?:user|token|group|pool|role):[^:]*|\\s*[^\\s:]+)).*",
-                                        "$1"))
+                .map(line ->
+                        line.replaceFirst(
+                                "(.* \\| (?:acl:.:[^:]*|(?:user|token|group|pool|role):[^:]*|\\s*[^\\s:]+)).*",
+                                "$1"))
                 .collect(Collectors.toSet());
     }
 

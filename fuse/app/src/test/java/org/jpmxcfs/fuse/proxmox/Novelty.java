@@ -84,14 +84,13 @@ record Novelty(String name, boolean isOfObjects, String paths, String place, Str
     /** All kinds, each with another made-up name. */
     static List<Novelty> all(Random random) {
         return ALL.stream()
-                .map(
-                        it ->
-                                new Novelty(
-                                        it.name,
-                                        it.isOfObjects,
-                                        it.paths,
-                                        it.place,
-                                        it.replacement.replace("NAME", word(random))))
+                .map(it ->
+                        new Novelty(
+                                it.name,
+                                it.isOfObjects,
+                                it.paths,
+                                it.place,
+                                it.replacement.replace("NAME", word(random))))
                 .toList();
     }
 
@@ -110,12 +109,10 @@ record Novelty(String name, boolean isOfObjects, String paths, String place, Str
     Map<String, String> addedTo(Map<String, String> tree, Set<String> files, String value) {
         Map<String, String> next = new TreeMap<>(tree);
         Pattern pattern = Pattern.compile(place);
-        next.replaceAll(
-                (path, text) ->
-                        path.matches(paths) && (isOfObjects || files.contains(path))
-                                ? pattern.matcher(text)
-                                        .replaceAll(replacement.replace("VALUE", value))
-                                : text);
+        next.replaceAll((path, text) ->
+                path.matches(paths) && (isOfObjects || files.contains(path))
+                        ? pattern.matcher(text).replaceAll(replacement.replace("VALUE", value))
+                        : text);
         return next;
     }
 
@@ -125,17 +122,16 @@ record Novelty(String name, boolean isOfObjects, String paths, String place, Str
      */
     static List<String> linesOf(Map<String, String> tree) {
         List<String> lines = new ArrayList<>();
-        tree.forEach(
-                (path, text) -> {
-                    String headers = path.matches(SECTIONS + "|" + MAPPINGS) ? "\\S.*" : "\\[.*";
-                    String header = "";
-                    for (String line : text.lines().filter(it -> !it.isBlank()).toList()) {
-                        header = line.matches(headers) ? line : header;
-                        if (!line.matches("\\[(OPTIONS|RULES)]")) { // which may be there twice
-                            lines.add(path + " | " + header + " | " + line);
-                        }
-                    }
-                });
+        tree.forEach((path, text) -> {
+            String headers = path.matches(SECTIONS + "|" + MAPPINGS) ? "\\S.*" : "\\[.*";
+            String header = "";
+            for (String line : text.lines().filter(it -> !it.isBlank()).toList()) {
+                header = line.matches(headers) ? line : header;
+                if (!line.matches("\\[(OPTIONS|RULES)]")) { // which may be there twice
+                    lines.add(path + " | " + header + " | " + line);
+                }
+            }
+        });
         Collections.sort(lines);
         return lines;
     }

@@ -65,12 +65,11 @@ class ObjectPrivilegesTest {
             if (!columns[1].isEmpty()) {
                 user("", columns[1])
                         .privileges()
-                        .forEach(
-                                (path, names) -> {
-                                    paths.add(path);
-                                    privileges.addAll(names);
-                                    names.forEach(name -> grants.add(path + "=" + name));
-                                });
+                        .forEach((path, names) -> {
+                            paths.add(path);
+                            privileges.addAll(names);
+                            names.forEach(name -> grants.add(path + "=" + name));
+                        });
             }
             expected.put(new ObjectKey(ObjectKind.valueOf(object[0]), object[1]), grants);
         }

@@ -447,14 +447,13 @@ class TabChangesTest {
         assertEquals(
                 List.of("destroyed [cores, node]", "changed [vmgenid]", "created [cores, node]"),
                 rows(ADMIN, ALL).stream()
-                        .map(
-                                row ->
-                                        row.action()
-                                                + " "
-                                                + row.settings().stream()
-                                                        .map(Setting::name)
-                                                        .sorted()
-                                                        .toList())
+                        .map(row ->
+                                row.action()
+                                        + " "
+                                        + row.settings().stream()
+                                                .map(Setting::name)
+                                                .sorted()
+                                                .toList())
                         .toList());
     }
 

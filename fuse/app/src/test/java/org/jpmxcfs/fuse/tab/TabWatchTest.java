@@ -40,7 +40,8 @@ class TabWatchTest {
                 """
                 open(my $log, '>>', '%1$s/announced');
                 print $log "$ARGV[0]\\n";
-                die "no tab\\n" if -e '%1$s/broken';"""
+                die "no tab\\n" if -e '%1$s/broken';\
+                """
                         .formatted(directory));
         watch = new TabWatch(script, this::readPeriods, () -> changes, this::renew, () -> nanos);
         watch.attempt();

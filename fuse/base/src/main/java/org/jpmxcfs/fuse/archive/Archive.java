@@ -189,11 +189,10 @@ public final class Archive implements AutoCloseable {
     /** Reads the {@link #state} unless it is known, and notices files that were deleted. */
     public void load() {
         if (!isLoaded || (state.isPresent() && Files.notExists(files.base()))) {
-            attempt(
-                    () -> {
-                        readState();
-                        return true;
-                    });
+            attempt(() -> {
+                readState();
+                return true;
+            });
         }
     }
 
@@ -206,11 +205,8 @@ public final class Archive implements AutoCloseable {
         if (files.exists()) {
             if (records == null) {
                 AuditChain.setAsideIfUnreadable(config.directory(), Instant.now())
-                        .ifPresent(
-                                chain ->
-                                        losses.accept(
-                                                chain
-                                                        + " was damaged, so a new hash chain begins"));
+                        .ifPresent(chain ->
+                                losses.accept(chain + " was damaged, so a new hash chain begins"));
             }
             try (OpenArchive open = open()) {
                 state =

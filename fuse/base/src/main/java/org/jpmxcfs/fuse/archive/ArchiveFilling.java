@@ -72,11 +72,10 @@ public final class ArchiveFilling {
     public boolean isUrgent() {
         return archive.hasFailed()
                 || archive.state()
-                        .filter(
-                                known ->
-                                        !known.isMatching()
-                                                || known.lastIndex() < journalBaseIndex()
-                                                || Files.notExists(files.base()))
+                        .filter(known ->
+                                !known.isMatching()
+                                        || known.lastIndex() < journalBaseIndex()
+                                        || Files.notExists(files.base()))
                         .isPresent();
     }
 

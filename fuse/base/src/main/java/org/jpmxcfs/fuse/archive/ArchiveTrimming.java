@@ -50,36 +50,33 @@ public final class ArchiveTrimming {
      * @return whether it has deleted any
      */
     public boolean dropBefore(long record, BooleanSupplier shouldStop) {
-        return archive.attempt(
-                () -> {
-                    archive.openRecords();
-                    long before = archive.records().firstIndex();
-                    if (archive.records().firstIndexAfterDrop(record) <= before) {
-                        return false;
-                    }
-                    try (Timeline source = archive.openJournal();
-                            OpenArchive open = archive.openBefore(source)) {
-                        // Up to that entry itself, since its skip may begin in an earlier segment.
-                        long index =
-                                Math.min(
-                                        archive.lastIndex(), open.entries().firstIndexFrom(record));
-                        if (index > open.timeline().baseIndex()
-                                && !open.advanceBase(index, StoppedException.when(shouldStop))) {
-                            return false;
-                        }
-                    }
-                    long baseIndex = DatabasePosition.indexOf(files.base());
-                    long needed;
-                    try (OpenArchive open = archive.open()) {
-                        needed = open.entries().firstRecordFrom(baseIndex + 1);
-                    }
-                    archive.records().dropBefore(Math.min(record, needed));
-                    indexer.drop(baseIndex);
-                    trees.delete(tree -> tree.index() < baseIndex);
-                    archive.chain().dropBefore(archive.records().firstIndex());
-                    archive.readState();
-                    return archive.records().firstIndex() > before;
-                });
+        return archive.attempt(() -> {
+            archive.openRecords();
+            long before = archive.records().firstIndex();
+            if (archive.records().firstIndexAfterDrop(record) <= before) {
+                return false;
+            }
+            try (Timeline source = archive.openJournal();
+                    OpenArchive open = archive.openBefore(source)) {
+                // Up to that entry itself, since its skip may begin in an earlier segment.
+                long index = Math.min(archive.lastIndex(), open.entries().firstIndexFrom(record));
+                if (index > open.timeline().baseIndex()
+                        && !open.advanceBase(index, StoppedException.when(shouldStop))) {
+                    return false;
+                }
+            }
+            long baseIndex = DatabasePosition.indexOf(files.base());
+            long needed;
+            try (OpenArchive open = archive.open()) {
+                needed = open.entries().firstRecordFrom(baseIndex + 1);
+            }
+            archive.records().dropBefore(Math.min(record, needed));
+            indexer.drop(baseIndex);
+            trees.delete(tree -> tree.index() < baseIndex);
+            archive.chain().dropBefore(archive.records().firstIndex());
+            archive.readState();
+            return archive.records().firstIndex() > before;
+        });
     }
 
     /**
@@ -90,24 +87,22 @@ public final class ArchiveTrimming {
      */
     public OptionalLong giveUpOldest(long bytes) {
         long[] firstIndex = {0};
-        archive.attempt(
-                () -> {
-                    long lacking = bytes - files.indexBytes();
-                    indexer.dropAll();
-                    if (lacking > 0) {
-                        archive.closeRecords();
-                        archive.readState();
-                        archive.noteBaseGivenUp();
-                        firstIndex[0] =
-                                files.reclaimOldest(
-                                                archive.state().orElseThrow().records().segments(),
-                                                lacking)
-                                        .orElse(journal.firstIndex());
-                        trees.reset();
-                    }
-                    archive.readState();
-                    return true;
-                });
+        archive.attempt(() -> {
+            long lacking = bytes - files.indexBytes();
+            indexer.dropAll();
+            if (lacking > 0) {
+                archive.closeRecords();
+                archive.readState();
+                archive.noteBaseGivenUp();
+                firstIndex[0] =
+                        files.reclaimOldest(
+                                        archive.state().orElseThrow().records().segments(), lacking)
+                                .orElse(journal.firstIndex());
+                trees.reset();
+            }
+            archive.readState();
+            return true;
+        });
         return firstIndex[0] == 0 ? OptionalLong.empty() : OptionalLong.of(firstIndex[0]);
     }
 }

@@ -351,12 +351,11 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                 known.save();
             }
             AuditChain.setAsideIfUnreadable(data.journal(), Instant.now())
-                    .ifPresent(
-                            file ->
-                                    LossNote.report(
-                                            data,
-                                            file + " was damaged, so a new hash chain begins",
-                                            Instant.now()));
+                    .ifPresent(file ->
+                            LossNote.report(
+                                    data,
+                                    file + " was damaged, so a new hash chain begins",
+                                    Instant.now()));
             chain = AuditChain.open(data.journal(), journal);
         }
         long last = Math.min(materializer.tree().appliedIndex(), journal.syncedIndex());
@@ -406,13 +405,12 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                     chain.head().hash(),
                     chain.head().journal());
             archiveHead()
-                    .ifPresent(
-                            head ->
-                                    LOG.info(
-                                            "audit: the hash of the archive is {}{}:{}",
-                                            KnownHashes.ARCHIVE_PREFIX,
-                                            head.index(),
-                                            head.hash()));
+                    .ifPresent(head ->
+                            LOG.info(
+                                    "audit: the hash of the archive is {}{}:{}",
+                                    KnownHashes.ARCHIVE_PREFIX,
+                                    head.index(),
+                                    head.hash()));
         }
     }
 

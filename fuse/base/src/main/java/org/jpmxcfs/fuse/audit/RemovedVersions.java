@@ -29,10 +29,9 @@ public final class RemovedVersions {
     /** The redaction of a content that was written to a path by the entries from one to another. */
     public Optional<Redacted> in(String path, long firstIndex, long lastIndex) {
         return byStep.subMap(firstIndex, true, lastIndex, true).entrySet().stream()
-                .filter(
-                        step ->
-                                step.getKey() == lastIndex
-                                        || step.getValue().path().equals(Names.toText(path)))
+                .filter(step ->
+                        step.getKey() == lastIndex
+                                || step.getValue().path().equals(Names.toText(path)))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }

@@ -105,10 +105,8 @@ public final class DataReport {
         }
         verdict.facts().filled().stream()
                 .filter(gap -> !gap.hasEntries())
-                .map(
-                        gap ->
-                                "repair the order of the journal records in "
-                                        + gap.file().getFileName())
+                .map(gap ->
+                        "repair the order of the journal records in " + gap.file().getFileName())
                 .distinct()
                 .forEach(steps::add);
         if (verdict.cut().isPresent()) {
@@ -176,14 +174,13 @@ public final class DataReport {
     /** The entries that are known to be lost. */
     Optional<String> loss() {
         return verdict.missing()
-                .map(
-                        range ->
-                                verdict.servedIndex().isEmpty()
-                                        ? "the history lacks " + range.text()
-                                        : range.text()
-                                                + (range.first() == range.last()
-                                                        ? " is lost"
-                                                        : " are lost"));
+                .map(range ->
+                        verdict.servedIndex().isEmpty()
+                                ? "the history lacks " + range.text()
+                                : range.text()
+                                        + (range.first() == range.last()
+                                                ? " is lost"
+                                                : " are lost"));
     }
 
     /** The first gap that the repair leaves in the history. */
@@ -197,10 +194,9 @@ public final class DataReport {
     /** The first gap that a start leaves, with the remedy. */
     public Optional<String> warning() {
         return openGap()
-                .map(
-                        gap ->
-                                "the history is damaged (%s): stop the daemon, and run %s"
-                                        .formatted(gap, repairCommand()));
+                .map(gap ->
+                        "the history is damaged (%s): stop the daemon, and run %s"
+                                .formatted(gap, repairCommand()));
     }
 
     /** The paragraph of a start that has found damage. {@code outcome} is a sentence, or empty. */

@@ -49,10 +49,8 @@ record DataVerdict(
         JournalInventory journal = found.journal();
         List<Gap> covered =
                 journal.gaps().stream()
-                        .takeWhile(
-                                gap ->
-                                        !gap.isOpenEnded()
-                                                && judge(gap, found) == JournalVerdict.COVERED)
+                        .takeWhile(gap ->
+                                !gap.isOpenEnded() && judge(gap, found) == JournalVerdict.COVERED)
                         .toList();
         Optional<Gap> cut = journal.gaps().stream().skip(covered.size()).findFirst();
         List<Gap> open = covered.stream().filter(gap -> !found.filled().contains(gap)).toList();
@@ -60,15 +58,13 @@ record DataVerdict(
         boolean isLoss = cut.filter(gap -> judge(gap, found) == JournalVerdict.LOSS).isPresent();
         Action action =
                 found.member()
-                        .map(
-                                member ->
-                                        ofMember(
-                                                found,
-                                                member,
-                                                fits(found, member, open, end),
-                                                isLoss,
-                                                cut.filter(gap -> isWholeJournal(gap, journal))
-                                                        .isEmpty()))
+                        .map(member ->
+                                ofMember(
+                                        found,
+                                        member,
+                                        fits(found, member, open, end),
+                                        isLoss,
+                                        cut.filter(gap -> isWholeJournal(gap, journal)).isEmpty()))
                         .orElseGet(() -> alone(found, end, isLoss));
         OptionalLong served = servedIndex(found, action, end);
         // A member gets from the others what it lacks.

@@ -79,11 +79,10 @@ final class DatabaseSurvey {
         // The position has no checksum. Without a record in .written, the other one decides.
         long recorded =
                 position.journalId()
-                        .map(
-                                id ->
-                                        fingerprint.appliedIndex(id) < 0
-                                                ? fingerprint.reachedIndex(id)
-                                                : fingerprint.appliedIndex(id))
+                        .map(id ->
+                                fingerprint.appliedIndex(id) < 0
+                                        ? fingerprint.reachedIndex(id)
+                                        : fingerprint.appliedIndex(id))
                         .orElse(-1L);
         return recorded == position.appliedIndex()
                 ? new DatabaseOrigin(Kind.OURS, position)

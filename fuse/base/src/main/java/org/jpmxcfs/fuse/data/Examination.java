@@ -319,10 +319,8 @@ public final class Examination {
         long lastMax = member.map(RaftMember::outlinedIndex).orElse(Long.MAX_VALUE);
         Optional<List<Bridge>> planned =
                 survey.bridge(gaps, isUsable ? verdict.servedIndex() : OptionalLong.empty())
-                        .filter(
-                                all ->
-                                        all.stream()
-                                                .allMatch(bridge -> bridge.lastIndex() <= lastMax));
+                        .filter(all ->
+                                all.stream().allMatch(bridge -> bridge.lastIndex() <= lastMax));
         bridges = planned.orElse(List.of());
         return planned.isPresent() ? gaps : List.of();
     }

@@ -93,10 +93,8 @@ final class JournalRepair {
         if (verdict.action() != DataVerdict.Action.IMPORT
                 && examination.origin().position().journalId().isPresent()
                 && examination.bridges().stream()
-                        .anyMatch(
-                                bridge ->
-                                        bridge.firstIndex() <= reached
-                                                && reached < bridge.lastIndex())) {
+                        .anyMatch(bridge ->
+                                bridge.firstIndex() <= reached && reached < bridge.lastIndex())) {
             Backups.exchange(data.rebuilt(), data.database(), now).ifPresent(kept::add);
         }
         // A member's database must not be ahead of its journal. The next start rebuilds it.

@@ -196,11 +196,8 @@ final class JournalSurvey {
     boolean rebuildsPastGapAfter(long index) throws IOException {
         boolean isCutOff =
                 checkAfter(index).gaps().stream()
-                        .anyMatch(
-                                gap ->
-                                        gap.hasEntries()
-                                                && gap.last() > index
-                                                && !gap.isOpenEnded());
+                        .anyMatch(gap ->
+                                gap.hasEntries() && gap.last() > index && !gap.isOpenEnded());
         return isCutOff && failureOf(() -> replayFromCheckpoint(inventory.lastIndex())).isEmpty();
     }
 
@@ -211,11 +208,10 @@ final class JournalSurvey {
 
     private OptionalLong lastEntryBeforeGap(long index) {
         return inventory.gaps().stream()
-                .filter(
-                        gap ->
-                                gap.hasEntries()
-                                        && gap.first() <= index
-                                        && gap.first() > inventory.firstIndex())
+                .filter(gap ->
+                        gap.hasEntries()
+                                && gap.first() <= index
+                                && gap.first() > inventory.firstIndex())
                 .mapToLong(gap -> gap.first() - 1)
                 .max();
     }

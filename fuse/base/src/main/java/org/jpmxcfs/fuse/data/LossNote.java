@@ -64,10 +64,8 @@ public final class LossNote {
     public Optional<String> warning() {
         return Files.exists(file)
                 ? lastLine()
-                        .map(
-                                loss ->
-                                        "%s; check the configuration, then delete %s"
-                                                .formatted(loss, file))
+                        .map(loss ->
+                                "%s; check the configuration, then delete %s".formatted(loss, file))
                 : Optional.empty();
     }
 

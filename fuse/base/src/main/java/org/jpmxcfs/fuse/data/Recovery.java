@@ -231,10 +231,8 @@ public final class Recovery {
             case BEGIN_JOURNAL -> beginJournal();
             case REBUILD -> {
                 Optional<String> other = otherTreeThanStored();
-                other.ifPresent(
-                        tree ->
-                                LossNote.write(
-                                        data, "the node continued with " + tree, clock.instant()));
+                other.ifPresent(tree ->
+                        LossNote.write(data, "the node continued with " + tree, clock.instant()));
                 notices.accept(
                         "%s. It was rebuilt from the journal, with %s.%s"
                                 .formatted(reasonToRebuild, other.orElse(served), exchange()));
@@ -371,12 +369,8 @@ public final class Recovery {
         }
         DataReport report = examination.report();
         report.lostHistory()
-                .forEach(
-                        range ->
-                                LossNote.write(
-                                        data,
-                                        "the history lacks " + range.text(),
-                                        clock.instant()));
+                .forEach(range ->
+                        LossNote.write(data, "the history lacks " + range.text(), clock.instant()));
         noteLoss();
         JournalRepair repair = new JournalRepair(data, examination, clock.instant());
         boolean isNeeded = repair.isNeeded();

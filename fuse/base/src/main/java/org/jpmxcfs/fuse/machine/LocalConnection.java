@@ -97,11 +97,10 @@ public final class LocalConnection implements AutoCloseable {
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<Void> watch =
                 end.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(
-                                late -> {
-                                    close();
-                                    return null;
-                                });
+                        .exceptionally(late -> {
+                            close();
+                            return null;
+                        });
         try {
             return step.run();
         } catch (ClosedChannelException closed) {

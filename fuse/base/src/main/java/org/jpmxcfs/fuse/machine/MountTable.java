@@ -99,11 +99,10 @@ final class MountTable {
     List<Path> ours(DaemonUser user) {
         return mounts.stream()
                 .filter(Mounted::isOurs)
-                .filter(
-                        mount ->
-                                mount.uid() == 0
-                                        ? mount.options().contains("allow_other")
-                                        : mount.uid() == user.uid())
+                .filter(mount ->
+                        mount.uid() == 0
+                                ? mount.options().contains("allow_other")
+                                : mount.uid() == user.uid())
                 .map(mount -> unescaped(mount.point()))
                 .toList();
     }

@@ -111,11 +111,10 @@ public final class PastMoment {
     private List<String> warnings(
             Optional<UnrecordedPeriod> relevantGap, Predicate<String> isNamed) {
         List<String> warnings = new ArrayList<>();
-        relevantGap.ifPresent(
-                period ->
-                        warnings.add(
-                                "%s, so the state before the gap is used%s"
-                                        .formatted(describe(period), changes(period, isNamed))));
+        relevantGap.ifPresent(period ->
+                warnings.add(
+                        "%s, so the state before the gap is used%s"
+                                .formatted(describe(period), changes(period, isNamed))));
         if (hasWrongClock) {
             warnings.add(
                     "%s, so the state after entry %d may be that of another time; give a change ID from 'jpmxcfs history' instead"

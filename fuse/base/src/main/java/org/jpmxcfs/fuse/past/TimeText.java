@@ -57,10 +57,9 @@ public record TimeText(InstantSource clock, ZoneId zone) {
                 ago(text.strip(), now)
                         .or(() -> sinceEpoch(text.strip()))
                         .or(() -> CalendarText.parse(text, now, Optional.empty()))
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "'" + text + "' is not a time: write " + FORMS));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "'" + text + "' is not a time: write " + FORMS));
         if (time.isAfter(now.toInstant())) {
             throw new IllegalArgumentException(
                     "'%s' is in the future: it is %s now; give a past time"

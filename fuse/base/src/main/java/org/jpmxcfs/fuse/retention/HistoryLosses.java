@@ -62,13 +62,12 @@ final class HistoryLosses {
     Optional<String> warning() {
         return Optional.ofNullable(loss)
                 .filter(last -> !clock.instant().isAfter(last.time().plus(LOSS_REPORTED)))
-                .map(
-                        last ->
-                                "the history %s was deleted at %s, because only %d MiB of the disk were free: free some disk space, or lower the size of --history"
-                                        .formatted(
-                                                last.what(),
-                                                last.time().truncatedTo(ChronoUnit.SECONDS),
-                                                last.freeBytes() >> 20));
+                .map(last ->
+                        "the history %s was deleted at %s, because only %d MiB of the disk were free: free some disk space, or lower the size of --history"
+                                .formatted(
+                                        last.what(),
+                                        last.time().truncatedTo(ChronoUnit.SECONDS),
+                                        last.freeBytes() >> 20));
     }
 
     /** Compares the archive with its mark, which is outside the journal's directory. */

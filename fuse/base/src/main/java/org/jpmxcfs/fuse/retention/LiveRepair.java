@@ -168,18 +168,17 @@ final class LiveRepair {
 
         materializer.baseLock().lock();
         try {
-            journal.repairEnded(
-                    () -> {
-                        if (journal.firstIndex() != firstIndex) {
-                            throw new StoppedException(); // old entries were deleted meanwhile
-                        }
-                        indexing.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
-                        if (rewrite == null) {
-                            rewrite = new Rewrite();
-                        }
-                        rewrite.add(gaps, bridges);
-                        files.fill(gaps, replaced, Bridge.substitutes(bridges), clock.instant());
-                    });
+            journal.repairEnded(() -> {
+                if (journal.firstIndex() != firstIndex) {
+                    throw new StoppedException(); // old entries were deleted meanwhile
+                }
+                indexing.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
+                if (rewrite == null) {
+                    rewrite = new Rewrite();
+                }
+                rewrite.add(gaps, bridges);
+                files.fill(gaps, replaced, Bridge.substitutes(bridges), clock.instant());
+            });
         } finally {
             materializer.baseLock().unlock();
         }
@@ -277,10 +276,9 @@ final class LiveRepair {
                             database,
                             gaps.stream().filter(Gap::hasEntries).map(Gap::entries).toList(),
                             progress)
-                    .orElseThrow(
-                            () ->
-                                    new IOException(
-                                            "too few entries follow the damage, or base.db is unusable"));
+                    .orElseThrow(() ->
+                            new IOException(
+                                    "too few entries follow the damage, or base.db is unusable"));
         } finally {
             Backups.discard(database);
         }

@@ -120,11 +120,10 @@ public final class Retention implements AutoCloseable {
     }
 
     public Retention start() {
-        journal.onSegment(
-                () -> {
-                    begunSegments.incrementAndGet();
-                    task.wake();
-                });
+        journal.onSegment(() -> {
+            begunSegments.incrementAndGet();
+            task.wake();
+        });
         journal.onDamage(data::markDamage);
         guardSpace();
         task.wake();

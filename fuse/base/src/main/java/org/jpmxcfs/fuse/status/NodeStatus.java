@@ -293,11 +293,10 @@ public record NodeStatus(
     public List<String> notes() {
         List<String> notes = new ArrayList<>();
         order.inCluster()
-                .ifPresent(
-                        cluster -> {
-                            add(notes, "cluster: ", cluster.trouble());
-                            add(notes, "", cluster.fencingRisk());
-                        });
+                .ifPresent(cluster -> {
+                    add(notes, "cluster: ", cluster.trouble());
+                    add(notes, "", cluster.fencingRisk());
+                });
         add(
                 notes,
                 "a part of the daemon misses all changes since it failed (restart the daemon): ",

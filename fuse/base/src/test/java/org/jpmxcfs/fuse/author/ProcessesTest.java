@@ -159,11 +159,10 @@ class ProcessesTest {
         int[] id = new int[1];
         Author[] author = new Author[1];
         Thread thread =
-                new Thread(
-                        () -> {
-                            id[0] = threadId();
-                            author[0] = processes.of(UID, id[0], () -> null);
-                        });
+                new Thread(() -> {
+                    id[0] = threadId();
+                    author[0] = processes.of(UID, id[0], () -> null);
+                });
         // when
         thread.start();
         thread.join();

@@ -185,12 +185,11 @@ class StartDecisionTest {
         StringBuilder text = new StringBuilder("totem {\n  cluster_name: " + parts[0]);
         text.append("\n  config_version: " + parts[1] + "\n}\nnodelist {\n");
         Arrays.stream(parts.length < 3 ? new String[0] : parts[2].split("\\+"))
-                .forEach(
-                        name -> {
-                            String id = name.replaceAll("\\D", "");
-                            text.append("  node {\n    name: " + name + "\n    nodeid: " + id);
-                            text.append("\n    ring0_addr: 10.0.0." + id + "\n  }\n");
-                        });
+                .forEach(name -> {
+                    String id = name.replaceAll("\\D", "");
+                    text.append("  node {\n    name: " + name + "\n    nodeid: " + id);
+                    text.append("\n    ring0_addr: 10.0.0." + id + "\n  }\n");
+                });
         return text.append("}\n").toString();
     }
 }

@@ -91,13 +91,12 @@ class ClusterLockTest {
                 assertThrows(
                         UserException.class,
                         () ->
-                                lock().hold(
-                                                locked -> {
-                                                    locked.replace("before", new byte[1]);
-                                                    letAnotherProgramTakeIt();
-                                                    locked.replace("after", new byte[1]);
-                                                    return true;
-                                                }));
+                                lock().hold(locked -> {
+                                    locked.replace("before", new byte[1]);
+                                    letAnotherProgramTakeIt();
+                                    locked.replace("after", new byte[1]);
+                                    return true;
+                                }));
 
         // then
         assertTrue(refusal.getMessage().contains("expired; run it again"), refusal.getMessage());
@@ -109,18 +108,17 @@ class ClusterLockTest {
     @Test
     void shouldRenewTheLockWhileTheWorkGoesOn() throws IOException {
         Attributes[] states = new Attributes[3];
-        lock().hold(
-                        locked -> {
-                            files.setLockTime(PATH, 0); // must not remove it
-                            states[0] = node.tree().find(PATH);
-                            nanos += Duration.ofSeconds(29).toNanos();
-                            locked.read("file");
-                            states[1] = node.tree().find(PATH);
-                            nanos += Duration.ofSeconds(2).toNanos();
-                            locked.read("file");
-                            states[2] = node.tree().find(PATH);
-                            return true;
-                        });
+        lock().hold(locked -> {
+            files.setLockTime(PATH, 0); // must not remove it
+            states[0] = node.tree().find(PATH);
+            nanos += Duration.ofSeconds(29).toNanos();
+            locked.read("file");
+            states[1] = node.tree().find(PATH);
+            nanos += Duration.ofSeconds(2).toNanos();
+            locked.read("file");
+            states[2] = node.tree().find(PATH);
+            return true;
+        });
 
         assertEquals(states[0], states[1]);
         assertNotEquals(states[1].version(), states[2].version());

@@ -132,11 +132,10 @@ class ScarceSpaceTest {
                 StoredNode node = StoredNode.open(disk.path());
                 Retention retention = retention(node)) {
             rewrite(node, "notes", 6);
-            node.journal.setSpaceCheck(
-                    () -> {
-                        assertDoesNotThrow(retention::drop);
-                        assertDoesNotThrow(disk::fill);
-                    });
+            node.journal.setSpaceCheck(() -> {
+                assertDoesNotThrow(retention::drop);
+                assertDoesNotThrow(disk::fill);
+            });
             fillWithReserve(disk, node);
 
             assertThrows(AssertionError.class, () -> save(node));
@@ -206,11 +205,10 @@ class ScarceSpaceTest {
             // given
             leaveHistoryToArchive(node);
             Retention retention = retention(node);
-            node.journal.setSpaceCheck(
-                    () -> {
-                        assertDoesNotThrow(retention::drop);
-                        assertDoesNotThrow(disk::fill);
-                    });
+            node.journal.setSpaceCheck(() -> {
+                assertDoesNotThrow(retention::drop);
+                assertDoesNotThrow(disk::fill);
+            });
             Files.delete(node.data().journal().resolve(".queue/reserve"));
             disk.fill();
             long archiveBytes = node.archive.diskBytes();

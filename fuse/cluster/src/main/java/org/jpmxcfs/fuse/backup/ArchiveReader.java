@@ -138,13 +138,12 @@ public final class ArchiveReader implements AutoCloseable {
 
     /** Checks the rest of the archive and copies its files into an empty directory. */
     public void copyTo(Path directory) throws IOException {
-        readAll(
-                file -> {
-                    Path path = directory.resolve(file.name());
-                    Files.createDirectories(path.getParent());
-                    Files.createFile(path, FileTree.OWNER_FILE);
-                    return Files.newOutputStream(path);
-                });
+        readAll(file -> {
+            Path path = directory.resolve(file.name());
+            Files.createDirectories(path.getParent());
+            Files.createFile(path, FileTree.OWNER_FILE);
+            return Files.newOutputStream(path);
+        });
     }
 
     @FunctionalInterface

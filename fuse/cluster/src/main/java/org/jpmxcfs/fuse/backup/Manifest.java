@@ -151,10 +151,8 @@ public record Manifest(
     static int formatOf(List<StoredFile> files) {
         boolean isNewer =
                 files.stream()
-                        .anyMatch(
-                                file ->
-                                        file.part() == Part.MACHINE
-                                                || file.name().startsWith(JOURNAL));
+                        .anyMatch(file ->
+                                file.part() == Part.MACHINE || file.name().startsWith(JOURNAL));
         return isNewer ? FORMAT : 1;
     }
 

@@ -175,15 +175,14 @@ public final class Link {
      */
     public <R extends Record> CompletableFuture<R> askLater(Request<R> request) {
         return exchange(WireFormat.encode(request))
-                .thenCompose(
-                        reply -> {
-                            try {
-                                return CompletableFuture.completedFuture(
-                                        WireFormat.decodeReply(reply, request));
-                            } catch (IOException refused) {
-                                return CompletableFuture.failedFuture(refused);
-                            }
-                        });
+                .thenCompose(reply -> {
+                    try {
+                        return CompletableFuture.completedFuture(
+                                WireFormat.decodeReply(reply, request));
+                    } catch (IOException refused) {
+                        return CompletableFuture.failedFuture(refused);
+                    }
+                });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the removal cannot fail

@@ -65,11 +65,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         try {
             WebRequest asked = request(context, request);
-            executor.execute(
-                    () -> {
-                        WebResponse answer = answer(asked);
-                        context.executor().execute(() -> send(context, answer, isHead));
-                    });
+            executor.execute(() -> {
+                WebResponse answer = answer(asked);
+                context.executor().execute(() -> send(context, answer, isHead));
+            });
         } catch (IllegalArgumentException notDecoded) {
             WebResponse refusal = WebResponse.text(400, "the path cannot be decoded");
             send(context, refusal.with("connection", "close"), isHead);

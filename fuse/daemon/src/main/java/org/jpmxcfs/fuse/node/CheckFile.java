@@ -13,7 +13,8 @@ record CheckFile(CheckResults checks, LongSupplier changeCount) implements Hidde
     private static final String NOT_CHECKED =
             """
             {"findings":[{"place":"the tree","text":"is not checked yet; read this again, or run \
-            'jpmxcfs check'","hint":true,"code":"not-checked"}]}""";
+            'jpmxcfs check'","hint":true,"code":"not-checked"}]}\
+            """;
 
     @Override
     public String name() {

@@ -176,10 +176,8 @@ final class Handover {
                 return false;
             }
             Optional<String> obstacle = jobs.obstacle();
-            obstacle.ifPresent(
-                    reason ->
-                            LOG.info(
-                                    "the mount is not handed over to the next daemon: {}", reason));
+            obstacle.ifPresent(reason ->
+                    LOG.info("the mount is not handed over to the next daemon: {}", reason));
             return obstacle.isEmpty();
         } catch (IOException e) {
             LOG.warn("the mount is not handed over to the next daemon: {}", FailureText.of(e));

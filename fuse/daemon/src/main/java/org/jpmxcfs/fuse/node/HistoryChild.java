@@ -61,13 +61,12 @@ final class HistoryChild {
         HistoryChild child = new HistoryChild(builder.start(), handlers);
         child.report
                 .ask(begin)
-                .thenRun(
-                        () -> {
-                            if (!child.isReady()) { // it has logged the reason
-                                child.hasEnded = true;
-                            }
-                            changed.run();
-                        });
+                .thenRun(() -> {
+                    if (!child.isReady()) { // it has logged the reason
+                        child.hasEnded = true;
+                    }
+                    changed.run();
+                });
         Runnable receive =
                 () -> {
                     try {

@@ -50,10 +50,9 @@ record MembershipNote(Path file) {
      */
     Optional<String> advice(String node, String hostCluster) {
         return read().filter(cluster -> hostCluster.isEmpty() || cluster.equals(hostCluster))
-                .map(
-                        cluster ->
-                                "this node was a member of the Raft cluster %s, and has lost its tree and its key: to let it join again, run 'jpmxcfs cluster remove %s' and 'jpmxcfs cluster invite %2$s' on another node, and here 'systemctl stop jpmxcfs', 'jpmxcfs cluster join --replace' and 'systemctl start jpmxcfs'; if the others have no quorum, or this node has left them, see 'A member lost its data directory' in docs/emergency.md"
-                                        .formatted(Printable.line(cluster), node));
+                .map(cluster ->
+                        "this node was a member of the Raft cluster %s, and has lost its tree and its key: to let it join again, run 'jpmxcfs cluster remove %s' and 'jpmxcfs cluster invite %2$s' on another node, and here 'systemctl stop jpmxcfs', 'jpmxcfs cluster join --replace' and 'systemctl start jpmxcfs'; if the others have no quorum, or this node has left them, see 'A member lost its data directory' in docs/emergency.md"
+                                .formatted(Printable.line(cluster), node));
     }
 
     private Optional<String> read() {

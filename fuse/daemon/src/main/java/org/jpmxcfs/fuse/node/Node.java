@@ -94,15 +94,14 @@ public final class Node extends NodePart implements Mounted {
             OtherNodes others = new OtherNodes(storage.tree(), Names.ofText(config.nodeName()));
             others.lines().forEach(this::note);
             others.formerName()
-                    .ifPresent(
-                            former ->
-                                    note(
-                                            "all guests belong to node %s, but this node is %s; if this host was renamed, run 'jpmxcfs node rename %s %s'"
-                                                    .formatted(
-                                                            Names.toText(former),
-                                                            config.nodeName(),
-                                                            ShellWord.ofTree(former),
-                                                            ShellWord.of(config.nodeName()))));
+                    .ifPresent(former ->
+                            note(
+                                    "all guests belong to node %s, but this node is %s; if this host was renamed, run 'jpmxcfs node rename %s %s'"
+                                            .formatted(
+                                                    Names.toText(former),
+                                                    config.nodeName(),
+                                                    ShellWord.ofTree(former),
+                                                    ShellWord.of(config.nodeName()))));
         }
         storage.prepareUpkeep(engine, this::evicted);
         engine.begin();

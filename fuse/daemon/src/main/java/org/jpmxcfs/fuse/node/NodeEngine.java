@@ -314,13 +314,11 @@ final class NodeEngine extends NodePart
      */
     MemberList membership() {
         boolean isChanging = sequencer.holds();
-        return membership.updateAndGet(
-                last -> {
-                    MemberList now = ordering.membership();
-                    boolean isKept =
-                            last.cluster() != null && (isChanging || now.cluster() == null);
-                    return isKept ? last : now.after(last);
-                });
+        return membership.updateAndGet(last -> {
+            MemberList now = ordering.membership();
+            boolean isKept = last.cluster() != null && (isChanging || now.cluster() == null);
+            return isKept ? last : now.after(last);
+        });
     }
 
     /** At most so many lines of the cluster log, the newest first. */

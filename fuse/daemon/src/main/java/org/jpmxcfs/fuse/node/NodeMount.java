@@ -75,11 +75,10 @@ final class NodeMount implements AutoCloseable {
             return DaemonUser.CURRENT.gid();
         }
         return Libc.groupId(group)
-                .orElseThrow(
-                        () ->
-                                new UserException(
-                                        "group %s: there is no such group; create it with 'groupadd --system %s', or name another with --group"
-                                                .formatted(group, ShellWord.of(group))));
+                .orElseThrow(() ->
+                        new UserException(
+                                "group %s: there is no such group; create it with 'groupadd --system %s', or name another with --group"
+                                        .formatted(group, ShellWord.of(group))));
     }
 
     /** Whether it has mounted, so that clients may have written. */
@@ -128,11 +127,10 @@ final class NodeMount implements AutoCloseable {
         try {
             new StrayFiles(data)
                     .collect(point, Instant.now())
-                    .ifPresent(
-                            kept ->
-                                    notices.accept(
-                                            "%s: files written there while nothing was mounted were moved to %s; list them with 'jpmxcfs stray list'"
-                                                    .formatted(point, kept)));
+                    .ifPresent(kept ->
+                            notices.accept(
+                                    "%s: files written there while nothing was mounted were moved to %s; list them with 'jpmxcfs stray list'"
+                                            .formatted(point, kept)));
         } catch (IOException e) {
             notices.accept(
                     "%s: files written there while nothing was mounted could not be moved away, and are hidden by the mount; the next start will retry: %s"

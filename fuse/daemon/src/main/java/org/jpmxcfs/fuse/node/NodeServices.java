@@ -111,13 +111,12 @@ final class NodeServices extends NodePart {
         metrics =
                 config.services()
                         .metrics()
-                        .map(
-                                address ->
-                                        new RetriedServer(
-                                                "metrics-start",
-                                                MetricsServer.url(address),
-                                                () -> serveMetrics(address),
-                                                notices));
+                        .map(address ->
+                                new RetriedServer(
+                                        "metrics-start",
+                                        MetricsServer.url(address),
+                                        () -> serveMetrics(address),
+                                        notices));
         addHandlers();
         control = new ControlServer(DaemonSockets.of(config.place()), handlers);
     }
@@ -255,16 +254,15 @@ final class NodeServices extends NodePart {
         IpcView view =
                 new IpcView(storage::tree, engine::newestLogLines, files, engine.sequencer());
         access.ipcService()
-                .ifPresent(
-                        name ->
-                                server.serve(
-                                        QbConfig.named(name, mount.gid()),
-                                        new IpcService(
-                                                Names.ofText(config.nodeName()),
-                                                view,
-                                                engine.entries(),
-                                                engine.outbox(),
-                                                processes)));
+                .ifPresent(name ->
+                        server.serve(
+                                QbConfig.named(name, mount.gid()),
+                                new IpcService(
+                                        Names.ofText(config.nodeName()),
+                                        view,
+                                        engine.entries(),
+                                        engine.outbox(),
+                                        processes)));
         RequestUsers users =
                 started(
                         new RequestUsers(
@@ -438,14 +436,13 @@ final class NodeServices extends NodePart {
 
     private NodeStatus.Trial trialStatus() {
         return trials.pending()
-                .map(
-                        pending ->
-                                new NodeStatus.Trial(
-                                        pending.trial().user(),
-                                        pending.trial().node(),
-                                        pending.left().toSeconds(),
-                                        pending.trial().paths(),
-                                        pending.changed()))
+                .map(pending ->
+                        new NodeStatus.Trial(
+                                pending.trial().user(),
+                                pending.trial().node(),
+                                pending.left().toSeconds(),
+                                pending.trial().paths(),
+                                pending.changed()))
                 .orElse(null);
     }
 }

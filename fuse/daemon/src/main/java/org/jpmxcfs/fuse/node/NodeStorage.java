@@ -197,10 +197,8 @@ final class NodeStorage extends NodePart {
         if (member.isEmpty() && hasNoTree(decision)) {
             lostMembership =
                     MembershipNote.of(config)
-                            .flatMap(
-                                    note ->
-                                            note.advice(
-                                                    config.nodeName(), found.host().clusterName()));
+                            .flatMap(note ->
+                                    note.advice(config.nodeName(), found.host().clusterName()));
         }
         if (mode == Mode.SINGLE) { // in a cluster it is the reason why the node is read-only
             lostMembership.ifPresent(notices);
@@ -213,10 +211,8 @@ final class NodeStorage extends NodePart {
                                         materializer,
                                         NodeStorage::isLogin,
                                         () -> RedactedEntries.of(config.data()).ids())
-                                .reportingTo(
-                                        text ->
-                                                LossNote.report(
-                                                        config.data(), text, Instant.now())));
+                                .reportingTo(text ->
+                                        LossNote.report(config.data(), text, Instant.now())));
         materializer.beforeInstall(archive.filling()::catchUp);
         audit =
                 started(

@@ -38,13 +38,12 @@ final class SavedFiles {
 
     SavedFiles(byte[] archive) throws IOException {
         this.archive = archive;
-        forEach(
-                (path, content) -> {
-                    paths.add(path);
-                    if (path.equals(CorosyncConf.PATH)) {
-                        config = content;
-                    }
-                });
+        forEach((path, content) -> {
+            paths.add(path);
+            if (path.equals(CorosyncConf.PATH)) {
+                config = content;
+            }
+        });
     }
 
     /** The archive of those files that still exist. */

@@ -229,16 +229,14 @@ public final class Trials {
         List<String> covered = trial.paths().stream().map(Names::ofText).toList();
         SortedSet<String> paths = files.filePaths(covered, Trials::isCoverable);
         MemberChanges members = memberChanges(saved);
-        saved.forEach(
-                (path, content) -> {
-                    byte[] wanted = path.equals(CorosyncConf.PATH) ? members.config() : content;
-                    if (ConfigVersion.isSameFile(
-                            path, wanted, files.readIfFile(path).orElse(null))) {
-                        paths.remove(path);
-                    } else {
-                        paths.add(path);
-                    }
-                });
+        saved.forEach((path, content) -> {
+            byte[] wanted = path.equals(CorosyncConf.PATH) ? members.config() : content;
+            if (ConfigVersion.isSameFile(path, wanted, files.readIfFile(path).orElse(null))) {
+                paths.remove(path);
+            } else {
+                paths.add(path);
+            }
+        });
         paths.removeIf(members::covers);
         return List.copyOf(paths);
     }
@@ -328,18 +326,17 @@ public final class Trials {
             }
         }
         Set<String> restored = Set.copyOf(paths);
-        saved.forEach(
-                (path, content) -> {
-                    if (restored.contains(path)) {
-                        // A node may join until the file is locked.
-                        Rollback.Wanted wanted =
-                                () ->
-                                        path.equals(CorosyncConf.PATH)
-                                                ? memberChanges(saved).config()
-                                                : content;
-                        takeStep(trial, path, () -> rollback.restore(path, wanted));
-                    }
-                });
+        saved.forEach((path, content) -> {
+            if (restored.contains(path)) {
+                // A node may join until the file is locked.
+                Rollback.Wanted wanted =
+                        () ->
+                                path.equals(CorosyncConf.PATH)
+                                        ? memberChanges(saved).config()
+                                        : content;
+                takeStep(trial, path, () -> rollback.restore(path, wanted));
+            }
+        });
         MemberChanges members = memberChanges(saved);
         for (String path : madeDuring(decided)) {
             if (!members.covers(path)) {

@@ -38,7 +38,8 @@ class CheckResultsTest {
                     : -e 'broken' ? '{"refusal":{"reason":"no heap","remedy":""}}'
                     : qq({"result":{"count":7,"json":"{}",$1}});
                 print pack 'q>N/a', -$id, $reply;
-            }""";
+            }\
+            """;
 
     private final AtomicInteger startCount = new AtomicInteger();
     private final AtomicInteger lookCount = new AtomicInteger();

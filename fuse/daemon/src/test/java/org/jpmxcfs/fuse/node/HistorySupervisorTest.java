@@ -43,14 +43,16 @@ class HistorySupervisorTest {
             """
             head -c 1 >/dev/null
             printf '\\377\\377\\377\\377\\377\\377\\377\\377\\000\\000\\000\\015{"result":{}}'
-            exec sleep 600""";
+            exec sleep 600\
+            """;
 
     /** Never answers, and gets a fiftieth of a processor beside a loop that ends with it. */
     private static final String STARVES =
             """
             cpu=$(sed -nE 's/^Cpus_allowed_list:\\s*([0-9]+).*/\\1/p' /proc/self/status)
             taskset -c $cpu sh -c "while kill -0 $$; do :; done" >/dev/null 2>&1 &
-            exec taskset -c $cpu nice -n 19 sh -c 'while :; do :; done'""";
+            exec taskset -c $cpu nice -n 19 sh -c 'while :; do :; done'\
+            """;
 
     private final List<Long> startNanos = new CopyOnWriteArrayList<>();
     private final List<Long> processIds = new CopyOnWriteArrayList<>();
@@ -208,9 +210,10 @@ class HistorySupervisorTest {
     /** Answers each request with a report that has these fields. */
     private static String answering(String fields) {
         return """
-                exec perl -e '$| = 1; while (read STDIN, $head, 12) {
-                    ($id, $size) = unpack "q>N", $head; read STDIN, $request, $size;
-                    print pack "q>N/a", -$id, q({"result":{%s,"tabTrouble":""}}) }'"""
+        exec perl -e '$| = 1; while (read STDIN, $head, 12) {
+            ($id, $size) = unpack "q>N", $head; read STDIN, $request, $size;
+            print pack "q>N/a", -$id, q({"result":{%s,"tabTrouble":""}}) }'\
+        """
                 .formatted(fields.replace('\'', '"'));
     }
 

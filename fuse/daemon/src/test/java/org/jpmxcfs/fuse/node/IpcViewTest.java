@@ -52,12 +52,11 @@ class IpcViewTest {
         }
         replaceGuest();
         CompletableFuture<Void> replacing =
-                CompletableFuture.runAsync(
-                        () -> {
-                            for (int i = 0; i < REPLACEMENTS; i++) {
-                                replaceGuest();
-                            }
-                        });
+                CompletableFuture.runAsync(() -> {
+                    for (int i = 0; i < REPLACEMENTS; i++) {
+                        replaceGuest();
+                    }
+                });
 
         // when, then
         int asked = 0;

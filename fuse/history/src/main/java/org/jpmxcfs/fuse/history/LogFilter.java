@@ -47,11 +47,10 @@ public record LogFilter(
 
     /** Whether the period has no start, or one before an entry with this time. */
     boolean beginsBefore(long index, Instant time) {
-        return since.map(
-                        start ->
-                                start.asTime()
-                                        .map(time::isAfter)
-                                        .orElseGet(() -> start.asIndex().orElseThrow() + 1 < index))
+        return since.map(start ->
+                        start.asTime()
+                                .map(time::isAfter)
+                                .orElseGet(() -> start.asIndex().orElseThrow() + 1 < index))
                 .orElse(true);
     }
 

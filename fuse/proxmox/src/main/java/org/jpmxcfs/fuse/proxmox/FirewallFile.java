@@ -132,15 +132,14 @@ public final class FirewallFile {
 
     /** A rule may name a group that is defined below it. */
     private void checkGroups() {
-        rules.forEach(
-                (line, rule) -> {
-                    if (rule.isInEffect()
-                            && rule.kind().equals("group")
-                            && !cluster.groups.containsKey(rule.action())) {
-                        String why = "there is no group %s; names of groups are in lower case";
-                        diagnostics.accept(Diagnostic.ignored(line, why.formatted(rule.action())));
-                    }
-                });
+        rules.forEach((line, rule) -> {
+            if (rule.isInEffect()
+                    && rule.kind().equals("group")
+                    && !cluster.groups.containsKey(rule.action())) {
+                String why = "there is no group %s; names of groups are in lower case";
+                diagnostics.accept(Diagnostic.ignored(line, why.formatted(rule.action())));
+            }
+        });
     }
 
     /** Begins a set or a group; returns why Proxmox ignores it, or the empty text. */
@@ -318,11 +317,8 @@ public final class FirewallFile {
         return entries.stream()
                 .filter(entry -> entry.addresses().contains(address))
                 .min(
-                        Comparator.comparing(
-                                entry ->
-                                        entry.addresses()
-                                                .last()
-                                                .subtract(entry.addresses().first())))
+                        Comparator.comparing(entry ->
+                                entry.addresses().last().subtract(entry.addresses().first())))
                 .map(entry -> !entry.isExcluded())
                 .orElse(name.equals("management") && ifUnknown);
     }

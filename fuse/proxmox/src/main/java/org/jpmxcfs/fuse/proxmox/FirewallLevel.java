@@ -103,9 +103,8 @@ public enum FirewallLevel {
         this.path = path;
         this.sections = sections;
         this.kinds = kinds;
-        forms.forEach(
-                (names, value) ->
-                        SectionFile.items(names).forEach(name -> options.put(name, value)));
+        forms.forEach((names, value) ->
+                SectionFile.items(names).forEach(name -> options.put(name, value)));
     }
 
     /** The level of a file; empty if the firewall does not read it. */

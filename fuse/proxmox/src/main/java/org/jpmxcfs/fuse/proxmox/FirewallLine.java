@@ -61,11 +61,9 @@ public record FirewallLine(String content, String comment) {
         Matcher header = HEADER.matcher(line.toLowerCase(Locale.ROOT));
         if (!header.matches()) {
             return Optional.of(NEW_HEADER.matcher(line))
-                    .filter(
-                            it ->
-                                    it.matches()
-                                            && Typos.isNew(
-                                                    it.group(1), FirewallLevel.CLUSTER.sections))
+                    .filter(it ->
+                            it.matches()
+                                    && Typos.isNew(it.group(1), FirewallLevel.CLUSTER.sections))
                     .map(it -> new Header(it.group(1), Objects.toString(it.group(2), "")));
         }
         return Optional.of(
@@ -83,12 +81,8 @@ public record FirewallLine(String content, String comment) {
     public static Optional<Field> optionIn(String line) {
         return Optional.of(OPTION.matcher(line))
                 .filter(Matcher::matches)
-                .map(
-                        it ->
-                                new Field(
-                                        it.group(1).toLowerCase(Locale.ROOT),
-                                        it.group(2),
-                                        it.start(2)));
+                .map(it ->
+                        new Field(it.group(1).toLowerCase(Locale.ROOT), it.group(2), it.start(2)));
     }
 
     /** The name of the alias in a line, and all that follows one blank behind it. */

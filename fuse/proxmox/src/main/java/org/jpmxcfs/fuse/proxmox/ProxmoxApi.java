@@ -153,10 +153,8 @@ public final class ProxmoxApi {
 
     private boolean isLocal(String node) {
         return nodes().stream()
-                .anyMatch(
-                        it ->
-                                it.path("local").asBoolean()
-                                        && it.path("name").asText().equals(node));
+                .anyMatch(it ->
+                        it.path("local").asBoolean() && it.path("name").asText().equals(node));
     }
 
     private List<JsonNode> nodes() {

@@ -45,10 +45,9 @@ public record ProxmoxRequest(
     public List<String> arguments() {
         List<String> arguments =
                 new ArrayList<>(List.of(method.name().toLowerCase(Locale.ROOT), route));
-        parameters.forEach(
-                (name, value) ->
-                        (lists.contains(name) ? value.lines() : Stream.of(value))
-                                .forEach(item -> arguments.add("--" + name + "=" + item)));
+        parameters.forEach((name, value) ->
+                (lists.contains(name) ? value.lines() : Stream.of(value))
+                        .forEach(item -> arguments.add("--" + name + "=" + item)));
         return arguments;
     }
 }

@@ -112,11 +112,8 @@ public final class References {
             return JsonReferences.change(path, content.orElse(new byte[0]), change);
         }
         SectionFile file = read(path, content);
-        file.change(
-                section ->
-                        isKept.test(path, section)
-                                ? Optional.of(section)
-                                : change(path, section, change));
+        file.change(section ->
+                isKept.test(path, section) ? Optional.of(section) : change(path, section, change));
         return file.toBytes();
     }
 
@@ -206,11 +203,9 @@ public final class References {
                 lines.isEmpty()
                         || (path.equals(NOTIFICATIONS)
                                 && lines.stream()
-                                        .noneMatch(
-                                                line ->
-                                                        line.strip()
-                                                                .matches(
-                                                                        "(?s)(match-|expression\\s).*")));
+                                        .noneMatch(line ->
+                                                line.strip()
+                                                        .matches("(?s)(match-|expression\\s).*")));
         return isPointless ? Optional.empty() : Optional.of(Section.of(lines));
     }
 
@@ -266,12 +261,11 @@ public final class References {
     private static Optional<String> inList(Target target, String list, Change change) {
         String next =
                 ITEM.matcher(list)
-                        .replaceAll(
-                                item ->
-                                        inItem(target, item.group(2), change)
-                                                .map(name -> item.group(1) + name)
-                                                .map(Matcher::quoteReplacement)
-                                                .orElse(""));
+                        .replaceAll(item ->
+                                inItem(target, item.group(2), change)
+                                        .map(name -> item.group(1) + name)
+                                        .map(Matcher::quoteReplacement)
+                                        .orElse(""));
         if (next.equals(list)) {
             return Optional.of(list);
         }

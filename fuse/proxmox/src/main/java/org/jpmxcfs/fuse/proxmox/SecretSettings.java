@@ -210,12 +210,8 @@ public final class SecretSettings {
         String name = user.group("name") + " ";
         int offset = user.start(field);
         return inValue(field, user.group(field)).stream()
-                .map(
-                        place ->
-                                new Place(
-                                        name + place.name,
-                                        offset + place.start,
-                                        offset + place.end));
+                .map(place ->
+                        new Place(name + place.name, offset + place.start, offset + place.end));
     }
 
     private static List<Place> inValue(String name, String value) {

@@ -95,10 +95,8 @@ final class MemberCrashIT extends CrashTests {
                                 member.then(MemberCrashIT::writeForeignConf),
                                 start)
                         .saying("may belong to another cluster")
-                        .comparing(
-                                machine ->
-                                        NodeSteps.requireCopy(
-                                                machine, "/etc/corosync", FOREIGN_CONF)),
+                        .comparing(machine ->
+                                NodeSteps.requireCopy(machine, "/etc/corosync", FOREIGN_CONF)),
                 Procedure.of(
                                 "a member's restore as a new cluster",
                                 member.then(NodeSteps::backUp),

@@ -90,12 +90,11 @@ class ConsentIT {
         named.addAll(refusing);
         named.addAll(proceeding);
         assertEquals(commands.keySet(), named);
-        commands.forEach(
-                (name, command) ->
-                        assertEquals(
-                                refusing.contains(name),
-                                command.getCommandSpec().findOption("--yes") != null,
-                                name + " has --yes if and only if it refuses"));
+        commands.forEach((name, command) ->
+                assertEquals(
+                        refusing.contains(name),
+                        command.getCommandSpec().findOption("--yes") != null,
+                        name + " has --yes if and only if it refuses"));
     }
 
     private void changeUnits() throws Exception {

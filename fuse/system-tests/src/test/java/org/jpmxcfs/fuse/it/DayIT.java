@@ -49,13 +49,15 @@ class DayIT {
     private static final String AS_VIM =
             """
             exec 3>.storage.cfg.swp; echo b0VIM >&3; : >4913; rm 4913
-            mv storage.cfg storage.cfg~; echo 'dir: lokal' >storage.cfg; rm .storage.cfg.swp""";
+            mv storage.cfg storage.cfg~; echo 'dir: lokal' >storage.cfg; rm .storage.cfg.swp\
+            """;
 
     /** Types a word, then Ctrl-O, Enter and Ctrl-X. */
     private static final String NANO =
             """
             for keys in 'nano ' '\\017' '\\r' '\\030' ''; do sleep 1; printf "$keys"; done |
-                TERM=xterm script -qec 'nano storage.cfg' /dev/null""";
+                TERM=xterm script -qec 'nano storage.cfg' /dev/null\
+            """;
 
     /** nano truncates the file and writes it again, beside a lock file. */
     private static final String AS_NANO =
@@ -92,13 +94,15 @@ class DayIT {
                     import os, shutil, tempfile
                     handle, name = tempfile.mkstemp(prefix='.ansible_tmp', dir='.', suffix='storage.cfg')
                     os.write(handle, b'dir: ansible'); os.close(handle)
-                    os.utime(name); os.rename(name, 'storage.cfg')\"""");
+                    os.utime(name); os.rename(name, 'storage.cfg')\"\
+                    """);
             save(
                     BEN,
                     "perl",
                     """
                     perl -e 'my $name = "storage.cfg.tmp.$$"; open(my $file, ">", $name);
-                    print $file "dir: perl\\n"; close $file; rename $name, "storage.cfg"'""");
+                    print $file "dir: perl\\n"; close $file; rename $name, "storage.cfg"'\
+                    """);
             save(ANNA, "bash", "bash -c '{ printf a; printf b; printf c; } >storage.cfg'");
             save(BEN, "rm", "rm storage.cfg");
         } finally {

@@ -176,7 +176,8 @@ class HandoverIT {
                 systemctl restart --no-block later; kill -TERM $was
                 until systemctl show -P StatusText jpmxcfs | grep later; do sleep 0.1; done
                 exec 3</etc/pve/kept; touch /run/go
-                while [ -d /proc/$was ]; do sleep 0.1; done; cat <&3 >/run/read""");
+                while [ -d /proc/$was ]; do sleep 0.1; done; cat <&3 >/run/read\
+                """);
 
         // then
         awaitServing();

@@ -284,10 +284,8 @@ class HistoryIT {
         assertReadOnly(() -> Files.move(file, past.resolve("new")));
         assertReadOnly(() -> Files.createDirectory(past.resolve("new")));
         assertReadOnly(() -> Files.setLastModifiedTime(file, Files.getLastModifiedTime(past)));
-        assertReadOnly(
-                () ->
-                        Files.setPosixFilePermissions(
-                                file, PosixFilePermissions.fromString("rw-r-----")));
+        assertReadOnly(() ->
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----")));
         daemon.run("umount", past.toString()).requireSuccess();
         Files.writeString(daemon.mount(config), "cores: 3\n");
     }

@@ -85,10 +85,9 @@ class HostedCommandsIT {
 
     private static String[] words(String line) {
         return Stream.of(line.split(" "))
-                .map(
-                        word ->
-                                word.replace("MOUNT", daemon.mount().toString())
-                                        .replace("DATA", daemon.data().toString()))
+                .map(word ->
+                        word.replace("MOUNT", daemon.mount().toString())
+                                .replace("DATA", daemon.data().toString()))
                 .toArray(String[]::new);
     }
 

@@ -22,7 +22,8 @@ class LargeTreeIT {
     private static final String ENLARGE =
             """
             UPDATE tree SET data = CAST(printf('cores: 1\nargs: %.1000000c\n', 'x') AS BLOB)
-            WHERE name LIKE '%.conf'""";
+            WHERE name LIKE '%.conf'\
+            """;
 
     @AutoClose private Daemon daemon;
 

@@ -169,12 +169,11 @@ class OneHistoryIT {
     private static List<Row> ofMessages(Stream<String> messages) {
         return messages.map(MESSAGE::matcher)
                 .filter(Matcher::matches)
-                .map(
-                        message ->
-                                new Row(
-                                        Long.parseLong(message.group(1)),
-                                        message.group(3),
-                                        message.group(2)))
+                .map(message ->
+                        new Row(
+                                Long.parseLong(message.group(1)),
+                                message.group(3),
+                                message.group(2)))
                 .toList();
     }
 

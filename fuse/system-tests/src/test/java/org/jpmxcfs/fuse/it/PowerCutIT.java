@@ -211,11 +211,10 @@ class PowerCutIT {
         if (hasDiedInAStore()) {
             return Math.max(WINDOW_MILLIS, 2 * waitMillis);
         }
-        clients.forEach(
-                client ->
-                        assertTrue(
-                                READ_ONLY.contains(client.refusal()),
-                                () -> "refused with: " + client.refusal()));
+        clients.forEach(client ->
+                assertTrue(
+                        READ_ONLY.contains(client.refusal()),
+                        () -> "refused with: " + client.refusal()));
         return Math.max(WINDOW_MILLIS, Math.max(2 * waitMillis, waitingAtTheCutMillis()));
     }
 

@@ -340,14 +340,13 @@ class ReleasedJsonIT {
             }
         }
         List<String> fields = new ArrayList<>();
-        present.forEach(
-                (field, types) -> {
-                    types.remove("null");
-                    fields.addAll(
-                            types.isEmpty()
-                                    ? List.of(field + " any")
-                                    : types.stream().map(type -> field + " " + type).toList());
-                });
+        present.forEach((field, types) -> {
+            types.remove("null");
+            fields.addAll(
+                    types.isEmpty()
+                            ? List.of(field + " any")
+                            : types.stream().map(type -> field + " " + type).toList());
+        });
         return fields;
     }
 

@@ -22,18 +22,15 @@ public final class Steps {
     public static Stream<DynamicTest> inOrder(DynamicTest... steps) {
         AtomicReference<String> failed = new AtomicReference<>();
         return Stream.of(steps)
-                .map(
-                        step ->
-                                dynamicTest(
-                                        step.getDisplayName(),
-                                        () -> {
-                                            assumeTrue(
-                                                    failed.get() == null,
-                                                    () ->
-                                                            "an earlier step has failed: "
-                                                                    + failed.get());
-                                            run(step, failure -> failed.set(step.getDisplayName()));
-                                        }));
+                .map(step ->
+                        dynamicTest(
+                                step.getDisplayName(),
+                                () -> {
+                                    assumeTrue(
+                                            failed.get() == null,
+                                            () -> "an earlier step has failed: " + failed.get());
+                                    run(step, failure -> failed.set(step.getDisplayName()));
+                                }));
     }
 
     /**

@@ -193,11 +193,11 @@ class SystemdIT {
         List<String> locked =
                 system.sh(
                                 """
-                files=$(find /etc/pve /etc/corosync /etc/default/jpmxcfs /run/jpmxcfs* /run/pve-cluster* \\
-                    /run/lock /dev/shm /tmp /var/lib/pve-cluster /var/*/jpmxcfs /usr/share/jpmxcfs)
-                setpriv --reuid=nobody --regid=www-data --clear-groups perl - $files </shared/locker >/run/locked 2>&1 &&
-                    cat /run/locked
-                """)
+                                files=$(find /etc/pve /etc/corosync /etc/default/jpmxcfs /run/jpmxcfs* /run/pve-cluster* \\
+                                    /run/lock /dev/shm /tmp /var/lib/pve-cluster /var/*/jpmxcfs /usr/share/jpmxcfs)
+                                setpriv --reuid=nobody --regid=www-data --clear-groups perl - $files </shared/locker >/run/locked 2>&1 &&
+                                    cat /run/locked
+                                """)
                         .lines()
                         .toList();
         assertTrue(locked.contains("/var/lib/pve-cluster"), locked::toString);

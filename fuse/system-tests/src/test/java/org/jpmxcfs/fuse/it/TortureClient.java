@@ -270,14 +270,13 @@ final class TortureClient implements Runnable, AutoCloseable {
 
     private static String summary(SortedMap<String, String> files) {
         StringBuilder text = new StringBuilder();
-        files.forEach(
-                (name, content) ->
-                        text.append(name)
-                                .append(':')
-                                .append(content.length())
-                                .append('#')
-                                .append(Integer.toHexString(content.hashCode()))
-                                .append(' '));
+        files.forEach((name, content) ->
+                text.append(name)
+                        .append(':')
+                        .append(content.length())
+                        .append('#')
+                        .append(Integer.toHexString(content.hashCode()))
+                        .append(' '));
         return text.toString().strip();
     }
 

@@ -31,15 +31,9 @@ final class QueueHeader {
      */
     static boolean hasLayoutOf(byte[] header, byte[] start) {
         return IntStream.of(0, INDEX_OFFSET)
-                .allMatch(
-                        at ->
-                                Arrays.equals(
-                                        header,
-                                        at,
-                                        at + Integer.BYTES,
-                                        start,
-                                        at,
-                                        at + Integer.BYTES));
+                .allMatch(at ->
+                        Arrays.equals(
+                                header, at, at + Integer.BYTES, start, at, at + Integer.BYTES));
     }
 
     private static byte[] of(RollCycle cycle, long writePosition) {

@@ -128,10 +128,8 @@ public final class CorosyncConf {
         for (Member member : members) {
             List<LinkAddress> addresses = new ArrayList<>();
             addressesOf(sections.next())
-                    .forEach(
-                            (link, at) ->
-                                    addresses.add(
-                                            new LinkAddress(link, at.value(), member.port())));
+                    .forEach((link, at) ->
+                            addresses.add(new LinkAddress(link, at.value(), member.port())));
             // The sort is stable: of links with one priority, the lowest comes first.
             addresses.sort(Comparator.comparingLong(address -> -priorities[address.link()]));
             byMember.put(member.id(), List.copyOf(addresses));

@@ -49,14 +49,13 @@ public record LinkTable(Map<Integer, List<LinkAddress>> byMember) {
      */
     public Map<Integer, List<LinkAddress>> seenFrom(int nodeId) {
         Map<Integer, List<LinkAddress>> seen = new HashMap<>();
-        byMember.forEach(
-                (other, addresses) -> {
-                    List<LinkAddress> shared =
-                            addresses.stream()
-                                    .filter(address -> find(nodeId, address.link()).isPresent())
-                                    .toList();
-                    seen.put(other, shared.isEmpty() ? addresses : shared);
-                });
+        byMember.forEach((other, addresses) -> {
+            List<LinkAddress> shared =
+                    addresses.stream()
+                            .filter(address -> find(nodeId, address.link()).isPresent())
+                            .toList();
+            seen.put(other, shared.isEmpty() ? addresses : shared);
+        });
         return seen;
     }
 }

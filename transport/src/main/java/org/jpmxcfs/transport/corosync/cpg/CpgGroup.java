@@ -207,12 +207,11 @@ public final class CpgGroup implements AutoCloseable {
 
     private void deliver(
             long connection, Pointer group, int sender, int pid, Pointer message, long size) {
-        dispatcher.guarded(
-                () -> {
-                    byte[] copy = new byte[(int) size];
-                    message.get(0, copy, 0, copy.length);
-                    listener.delivered(new GroupMember(sender, pid), copy);
-                });
+        dispatcher.guarded(() -> {
+            byte[] copy = new byte[(int) size];
+            message.get(0, copy, 0, copy.length);
+            listener.delivered(new GroupMember(sender, pid), copy);
+        });
     }
 
     private void change(
@@ -224,15 +223,11 @@ public final class CpgGroup implements AutoCloseable {
             long leftCount,
             Pointer joined,
             long joinedCount) {
-        dispatcher.guarded(
-                () -> {
-                    haveNodesChanged |=
-                            isOfNodes(joined, joinedCount) || isOfNodes(left, leftCount);
-                    listener.changed(
-                            list(members, memberCount),
-                            list(joined, joinedCount),
-                            list(left, leftCount));
-                });
+        dispatcher.guarded(() -> {
+            haveNodesChanged |= isOfNodes(joined, joinedCount) || isOfNodes(left, leftCount);
+            listener.changed(
+                    list(members, memberCount), list(joined, joinedCount), list(left, leftCount));
+        });
     }
 
     private static boolean isOfNodes(Pointer addresses, long count) {
@@ -247,12 +242,11 @@ public final class CpgGroup implements AutoCloseable {
 
     private void ringFormed(
             long connection, long ringNode, long number, int nodeCount, Pointer nodes) {
-        dispatcher.guarded(
-                () -> {
-                    boolean isChange = haveNodesChanged;
-                    haveNodesChanged = false;
-                    listener.ringFormed(number, isChange);
-                });
+        dispatcher.guarded(() -> {
+            boolean isChange = haveNodesChanged;
+            haveNodesChanged = false;
+            listener.ringFormed(number, isChange);
+        });
     }
 
     private static List<GroupMember> list(Pointer addresses, long count) {

@@ -76,13 +76,12 @@ public final class QuorumTracker implements AutoCloseable {
     }
 
     private void changed(long connection, int isQuorate, long ring, int count, Pointer nodes) {
-        dispatcher.guarded(
-                () -> {
-                    List<Integer> nodeIds = new ArrayList<>();
-                    for (int i = 0; i < count; i++) {
-                        nodeIds.add(nodes.getInt((long) i * Integer.BYTES));
-                    }
-                    listener.changed(hasProvider && isQuorate != 0, ring, List.copyOf(nodeIds));
-                });
+        dispatcher.guarded(() -> {
+            List<Integer> nodeIds = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                nodeIds.add(nodes.getInt((long) i * Integer.BYTES));
+            }
+            listener.changed(hasProvider && isQuorate != 0, ring, List.copyOf(nodeIds));
+        });
     }
 }

@@ -42,11 +42,10 @@ public final class CommonAncestors {
      * @param version present version of this tree
      */
     public void separated(Collection<Integer> nodes, long sureVersion, long version) {
-        nodes.forEach(
-                node -> {
-                    long known = Math.max(sureVersion, fork(node).sureVersion);
-                    forks.put(node, new Fork(Math.min(known, version), version));
-                });
+        nodes.forEach(node -> {
+            long known = Math.max(sureVersion, fork(node).sureVersion);
+            forks.put(node, new Fork(Math.min(known, version), version));
+        });
     }
 
     public Fork fork(int node) {

@@ -377,22 +377,21 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
 
     /** Delivers the early messages of synced senders, and drops those of former members. */
     private void deliverEarly() {
-        earlyByCount.removeIf(
-                early -> {
-                    GroupMembers.Member sender = members.find(early.from);
-                    if (sender == null) {
-                        return true;
-                    }
-                    if (mode.isError() || !sender.isSynced) {
-                        return false;
-                    }
-                    if (mode == Mode.UPDATE) {
-                        afterUpdate.add(early);
-                    } else {
-                        deliverOrLeave(early);
-                    }
-                    return true;
-                });
+        earlyByCount.removeIf(early -> {
+            GroupMembers.Member sender = members.find(early.from);
+            if (sender == null) {
+                return true;
+            }
+            if (mode.isError() || !sender.isSynced) {
+                return false;
+            }
+            if (mode == Mode.UPDATE) {
+                afterUpdate.add(early);
+            } else {
+                deliverOrLeave(early);
+            }
+            return true;
+        });
     }
 
     private void deliverOrLeave(Received received) {

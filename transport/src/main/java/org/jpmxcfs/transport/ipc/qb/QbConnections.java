@@ -230,12 +230,11 @@ final class QbConnections {
     /** Disconnects later, because libqb still uses the connection when the callback returns. */
     private void end(long connection) {
         clients.put(connection, ENDING);
-        loop.later(
-                () -> {
-                    if (clients.remove(connection, ENDING)) { // unless the client has left
-                        qb.qb_ipcs_disconnect(connection);
-                    }
-                });
+        loop.later(() -> {
+            if (clients.remove(connection, ENDING)) { // unless the client has left
+                qb.qb_ipcs_disconnect(connection);
+            }
+        });
     }
 
     private void fill(byte[] request, Chunk chunk) {

@@ -148,15 +148,14 @@ final class MajoritySync {
         long synced = isInPresentTerm(log.syncedIndex()) ? log.syncedIndex() : 0;
         boolean hasAdvanced = synced > servedIndex;
         servedIndex = synced;
-        queries.forEach(
-                (node, index) -> {
-                    if (hasAdvanced || index <= synced) {
-                        reply(node, new Message.SyncReply(term, synced, false), step);
-                    }
-                    if (index > synced && index <= log.storedIndex()) {
-                        log.requestSync(step);
-                    }
-                });
+        queries.forEach((node, index) -> {
+            if (hasAdvanced || index <= synced) {
+                reply(node, new Message.SyncReply(term, synced, false), step);
+            }
+            if (index > synced && index <= log.storedIndex()) {
+                log.requestSync(step);
+            }
+        });
         queries.values().removeIf(index -> index <= synced);
     }
 

@@ -169,14 +169,13 @@ final class Submissions {
 
     private void refuseAll(Predicate<Pending> isOver, Refusal why, Step step) {
         pending.values()
-                .removeIf(
-                        request -> {
-                            boolean isRefused = isOver.test(request);
-                            if (isRefused) {
-                                step.refuse(request.request.id(), why);
-                            }
-                            return isRefused;
-                        });
+                .removeIf(request -> {
+                    boolean isRefused = isOver.test(request);
+                    if (isRefused) {
+                        step.refuse(request.request.id(), why);
+                    }
+                    return isRefused;
+                });
     }
 
     /** Returns requests to be sent now, up to the size of a batch, and marks them as sent. */

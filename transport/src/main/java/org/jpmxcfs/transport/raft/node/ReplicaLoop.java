@@ -199,11 +199,10 @@ final class ReplicaLoop {
             execute(() -> startPaused(first, e));
             return;
         }
-        execute(
-                () -> {
-                    stopped = false;
-                    adopt(first);
-                });
+        execute(() -> {
+            stopped = false;
+            adopt(first);
+        });
     }
 
     /** The replica, if there is one, gets no input. It only releases entries on a full disk. */
@@ -484,17 +483,16 @@ final class ReplicaLoop {
         @Override
         public void persist(long ticket) {
             Replica asking = replica;
-            storage.sync(
-                    failure ->
-                            runFor(
-                                    asking,
-                                    () -> {
-                                        if (failure == null) {
-                                            step(new Input.Persisted(ticket));
-                                        } else {
-                                            endReplica(failure);
-                                        }
-                                    }));
+            storage.sync(failure ->
+                    runFor(
+                            asking,
+                            () -> {
+                                if (failure == null) {
+                                    step(new Input.Persisted(ticket));
+                                } else {
+                                    endReplica(failure);
+                                }
+                            }));
         }
 
         @Override

@@ -125,11 +125,10 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     }
 
     private void runOnWriteThread(Runnable work, Runnable done) {
-        writeThread.execute(
-                () -> {
-                    work.run();
-                    report(done);
-                });
+        writeThread.execute(() -> {
+            work.run();
+            report(done);
+        });
     }
 
     /** A thread that ignores tasks once it was stopped. */
@@ -399,13 +398,12 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     void sync(Consumer<JournalException> done) {
         long index = journal.lastIndex();
         newestSync = done;
-        syncThread.execute(
-                () -> {
-                    if (newestSync == done) {
-                        JournalException failure = syncUpTo(index);
-                        report(() -> done.accept(failure));
-                    }
-                });
+        syncThread.execute(() -> {
+            if (newestSync == done) {
+                JournalException failure = syncUpTo(index);
+                report(() -> done.accept(failure));
+            }
+        });
     }
 
     private JournalException syncUpTo(long index) {
@@ -423,11 +421,10 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
      * @param done gets the copy, or null when it failed
      */
     void takeSnapshot(Consumer<SnapshotFiles.Taken> done) {
-        worker.execute(
-                () -> {
-                    SnapshotFiles.Taken taken = capture();
-                    report(() -> done.accept(taken));
-                });
+        worker.execute(() -> {
+            SnapshotFiles.Taken taken = capture();
+            report(() -> done.accept(taken));
+        });
     }
 
     private SnapshotFiles.Taken capture() {
@@ -455,16 +452,15 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
      */
     void install(SnapshotMetadata mark, Consumer<Boolean> done) {
         isInstalling = true;
-        worker.execute(
-                () -> {
-                    boolean isInstalled;
-                    try {
-                        isInstalled = install(mark);
-                    } finally {
-                        isInstalling = false;
-                    }
-                    report(() -> done.accept(isInstalled));
-                });
+        worker.execute(() -> {
+            boolean isInstalled;
+            try {
+                isInstalled = install(mark);
+            } finally {
+                isInstalling = false;
+            }
+            report(() -> done.accept(isInstalled));
+        });
     }
 
     /** Whether the state is being replaced: nothing may be concluded from its index. */
@@ -508,18 +504,17 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     @Override
     public void dropUpTo(SnapshotMetadata mark) {
         batches.forgetDamageUpTo(mark.index());
-        worker.execute(
-                () -> {
-                    try {
-                        drop(mark);
-                    } catch (IOException | RuntimeException e) {
-                        LOG.warn(
-                                "cannot delete old journal entries up to {}; the next cleanup will retry: {}",
-                                mark.index(),
-                                e.getMessage(),
-                                e);
-                    }
-                });
+        worker.execute(() -> {
+            try {
+                drop(mark);
+            } catch (IOException | RuntimeException e) {
+                LOG.warn(
+                        "cannot delete old journal entries up to {}; the next cleanup will retry: {}",
+                        mark.index(),
+                        e.getMessage(),
+                        e);
+            }
+        });
     }
 
     private void drop(SnapshotMetadata mark) throws IOException {

@@ -85,11 +85,12 @@ class DispatcherTest {
 
         // when
         Thread caller =
-                deep(() -> {
-                            bring(() -> by.complete(Thread.currentThread()));
-                            dispatcher.dispatchUntil(by::isDone, FOR_EVER);
-                            return Thread.currentThread();
-                        })
+                deep(
+                                () -> {
+                                    bring(() -> by.complete(Thread.currentThread()));
+                                    dispatcher.dispatchUntil(by::isDone, FOR_EVER);
+                                    return Thread.currentThread();
+                                })
                         .join();
 
         // then: or by the connection's own, where that was awake
@@ -123,11 +124,10 @@ class DispatcherTest {
             Runnable collect = () -> collected.add(answer);
             Supplier<Integer> caller =
                     () -> {
-                        bring(
-                                () -> {
-                                    collect.run();
-                                    bring(collect);
-                                });
+                        bring(() -> {
+                            collect.run();
+                            bring(collect);
+                        });
                         dispatcher.dispatchUntil(answer::isDone, FOR_EVER);
                         return answer.join();
                     };
@@ -159,24 +159,22 @@ class DispatcherTest {
         CompletableFuture<Void> hasAsked = new CompletableFuture<>();
         CompletableFuture<Void> answer = new CompletableFuture<>();
         CompletableFuture<Void> hasLeft = new CompletableFuture<>();
-        bring(
-                () -> {
-                    isBusy.complete(null);
-                    hasAsked.join();
-                    answer.complete(null);
-                    // when: a further event, which no byte announces to the caller, takes long
-                    isUnannounced = true;
-                    events.add(hasLeft::join);
-                });
+        bring(() -> {
+            isBusy.complete(null);
+            hasAsked.join();
+            answer.complete(null);
+            // when: a further event, which no byte announces to the caller, takes long
+            isUnannounced = true;
+            events.add(hasLeft::join);
+        });
         isBusy.get();
 
         CompletableFuture<Boolean> caller =
-                deep(
-                        () -> {
-                            dispatcher.dispatchUntil(
-                                    () -> !hasAsked.complete(null) && answer.isDone(), FOR_EVER);
-                            return true;
-                        });
+                deep(() -> {
+                    dispatcher.dispatchUntil(
+                            () -> !hasAsked.complete(null) && answer.isDone(), FOR_EVER);
+                    return true;
+                });
 
         // then
         caller.whenComplete((result, failure) -> hasLeft.complete(null));
@@ -189,12 +187,10 @@ class DispatcherTest {
         // given
         CompletableFuture<Void> isInside = new CompletableFuture<>();
         CompletableFuture<Integer> caller =
-                deep(
-                        () -> {
-                            dispatcher.dispatchUntil(
-                                    () -> !isInside.complete(null) && false, FOR_EVER);
-                            return 1;
-                        });
+                deep(() -> {
+                    dispatcher.dispatchUntil(() -> !isInside.complete(null) && false, FOR_EVER);
+                    return 1;
+                });
         isInside.get();
 
         // when
@@ -210,14 +206,14 @@ class DispatcherTest {
         IllegalStateException failure = new IllegalStateException("for this test");
 
         // when
-        deep(() -> {
-                    bring(
-                            () -> {
+        deep(
+                        () -> {
+                            bring(() -> {
                                 throw failure;
                             });
-                    dispatcher.dispatchUntil(lost::isDone, FOR_EVER);
-                    return 1;
-                })
+                            dispatcher.dispatchUntil(lost::isDone, FOR_EVER);
+                            return 1;
+                        })
                 .join();
 
         // then

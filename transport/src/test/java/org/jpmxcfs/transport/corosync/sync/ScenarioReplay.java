@@ -167,10 +167,8 @@ final class ScenarioReplay {
         Envelope envelope = envelope(first == null ? events.get(0) : first);
         List<DcdbMessage> messages = new ArrayList<>();
         messages.add(new DcdbMessage.SyncStart(0, envelope.epoch()));
-        members.forEach(
-                m ->
-                        messages.add(
-                                new DcdbMessage.State(0, envelope.epoch(), shell.tree().index())));
+        members.forEach(m ->
+                messages.add(new DcdbMessage.State(0, envelope.epoch(), shell.tree().index())));
         step(g -> g.receive(members.get(0), messages.get(0).encode()));
         for (int i = 0; i < members.size(); i++) {
             GroupMember from = members.get(i);

@@ -145,13 +145,12 @@ class ScenarioTest {
     /** A digest stands for everything but the inode. */
     private static List<String> text(List<WireRow> rows) {
         return rows.stream()
-                .map(
-                        row ->
-                                row.inode()
-                                        + " "
-                                        + row.name()
-                                        + " "
-                                        + HexFormat.of().formatHex(row.digest()))
+                .map(row ->
+                        row.inode()
+                                + " "
+                                + row.name()
+                                + " "
+                                + HexFormat.of().formatHex(row.digest()))
                 .toList();
     }
 }

@@ -75,14 +75,8 @@ final class StatusReplay implements StatusEffects {
         if (message instanceof StatusMessage.State state && !hasState) {
             List<WireLogLine> lines = new ArrayList<>(state.log().newestFirst());
             Collections.reverse(lines);
-            lines.forEach(
-                    line ->
-                            step(
-                                    g ->
-                                            g.receive(
-                                                    BEFORE,
-                                                    new StatusMessage.AddLine(0, 1, line)
-                                                            .encode())));
+            lines.forEach(line ->
+                    step(g -> g.receive(BEFORE, new StatusMessage.AddLine(0, 1, line).encode())));
             return true;
         }
         if (message instanceof StatusMessage.SetValue set
@@ -102,19 +96,17 @@ final class StatusReplay implements StatusEffects {
             }
             case "confchg" -> {
                 if (isJoined) {
-                    step(
-                            g ->
-                                    g.changeMembers(
-                                            ScenarioReplay.peers(event.get("members")),
-                                            ScenarioReplay.peers(event.get("joined"))));
+                    step(g ->
+                            g.changeMembers(
+                                    ScenarioReplay.peers(event.get("members")),
+                                    ScenarioReplay.peers(event.get("joined"))));
                 }
             }
             case "deliver" ->
-                    step(
-                            g ->
-                                    g.receive(
-                                            ScenarioReplay.peer(event.get("from")),
-                                            Recording.bytes(event)));
+                    step(g ->
+                            g.receive(
+                                    ScenarioReplay.peer(event.get("from")),
+                                    Recording.bytes(event)));
             case "mcast" -> sentByDaemon(event);
             default -> {}
         }
@@ -131,14 +123,13 @@ final class StatusReplay implements StatusEffects {
             step(g -> g.setValue(set.entry().key(), set.entry().value()));
         } else if (message instanceof StatusMessage.AddLine add) {
             WireLogLine line = add.line();
-            step(
-                    g ->
-                            g.log(
-                                    line.priority(),
-                                    line.pid(),
-                                    WireLogLine.plain(line.user()),
-                                    WireLogLine.plain(line.tag()),
-                                    WireLogLine.plain(line.text())));
+            step(g ->
+                    g.log(
+                            line.priority(),
+                            line.pid(),
+                            WireLogLine.plain(line.user()),
+                            WireLogLine.plain(line.tag()),
+                            WireLogLine.plain(line.text())));
         }
     }
 

@@ -30,17 +30,16 @@ public final class AsUser {
                 LibraryLoader.create(SystemCalls.class).failImmediately().load("libc.so.6");
         CompletableFuture<Void> done = new CompletableFuture<>();
         Thread thread =
-                new Thread(
-                        () -> {
-                            try {
-                                calls.syscall(SETRESGID, gid, gid, gid);
-                                calls.syscall(SETRESUID, uid, uid, uid);
-                                code.execute();
-                                done.complete(null);
-                            } catch (Throwable thrown) {
-                                done.completeExceptionally(thrown);
-                            }
-                        });
+                new Thread(() -> {
+                    try {
+                        calls.syscall(SETRESGID, gid, gid, gid);
+                        calls.syscall(SETRESUID, uid, uid, uid);
+                        code.execute();
+                        done.complete(null);
+                    } catch (Throwable thrown) {
+                        done.completeExceptionally(thrown);
+                    }
+                });
         thread.start();
         done.get(10, TimeUnit.MINUTES);
     }

@@ -142,10 +142,9 @@ class QbServerTest {
     @Test
     void shouldAnswerWhenServiceThrows() throws IOException {
         // given
-        status.publishTo(
-                (key, value) -> {
-                    throw new IllegalStateException("made to fail");
-                });
+        status.publishTo((key, value) -> {
+            throw new IllegalStateException("made to fail");
+        });
         try (QbClient client = QbClient.connect(name)) {
             // when
             QbClient.Reply reply = client.ask(Messages.setStatus("k", new byte[1]));
@@ -518,18 +517,17 @@ class QbServerTest {
         // given
         AtomicBoolean isOver = new AtomicBoolean();
         FutureTask<Integer> others =
-                new FutureTask<>(
-                        () -> {
-                            int count = 0;
-                            for (; !isOver.get(); count++) {
-                                try (FileInputStream file = new FileInputStream("/dev/zero")) {
-                                    assertEquals(0, file.read());
-                                    Thread.onSpinWait();
-                                    assertEquals(0, file.read());
-                                }
-                            }
-                            return count;
-                        });
+                new FutureTask<>(() -> {
+                    int count = 0;
+                    for (; !isOver.get(); count++) {
+                        try (FileInputStream file = new FileInputStream("/dev/zero")) {
+                            assertEquals(0, file.read());
+                            Thread.onSpinWait();
+                            assertEquals(0, file.read());
+                        }
+                    }
+                    return count;
+                });
         new Thread(others).start();
 
         // when

@@ -198,12 +198,10 @@ final class DrivenReplica
         take(
                 new Input.Submitted(
                         LongStream.of(requestIds)
-                                .mapToObj(
-                                        id ->
-                                                new Submission(
-                                                        new ClientRequest(
-                                                                id, 0, Author.UNKNOWN, CHANGE),
-                                                        deadline))
+                                .mapToObj(id ->
+                                        new Submission(
+                                                new ClientRequest(id, 0, Author.UNKNOWN, CHANGE),
+                                                deadline))
                                 .toList()));
     }
 

@@ -227,7 +227,8 @@ class MarkFileTest {
                   "installing" : null,
                   "newcomer" : false,
                   "nextRequestId" : 1782097436000000
-                }""");
+                }\
+                """);
 
         MarkFile released = MarkFile.open(file);
 

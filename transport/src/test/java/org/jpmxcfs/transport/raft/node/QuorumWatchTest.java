@@ -21,11 +21,10 @@ class QuorumWatchTest {
     private final AtomicInteger news = new AtomicInteger();
     @AutoClose private final QuorumWatch watch = new QuorumWatch(now::get, news::incrementAndGet);
     private final FutureTask<Boolean> read =
-            new FutureTask<>(
-                    () -> {
-                        watch.awaitCurrent();
-                        return true;
-                    });
+            new FutureTask<>(() -> {
+                watch.awaitCurrent();
+                return true;
+            });
 
     @BeforeEach
     void fallBehindAndRead() {

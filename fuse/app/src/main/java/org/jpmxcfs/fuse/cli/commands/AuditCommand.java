@@ -127,10 +127,8 @@ public final class AuditCommand {
             if (fault.isEmpty()) {
                 fault =
                         archived.flatMap(ChainCheck.Result::fault)
-                                .map(
-                                        line ->
-                                                "in the archive, which numbers its entries itself: "
-                                                        + line)
+                                .map(line ->
+                                        "in the archive, which numbers its entries itself: " + line)
                                 .or(() -> NextStart.firstFaultOfArchive(data));
             }
             Answer answer = answer(data, result, archived, fault, known);
@@ -253,11 +251,10 @@ public final class AuditCommand {
         private static List<String> witnesses(ChainCheck.Result result, List<Known> known) {
             Optional<UUID> journal = result.head().map(ChainHead::journal);
             return known.stream()
-                    .filter(
-                            reported ->
-                                    journal.filter(reported.head().journal()::equals).isPresent()
-                                            && reported.head().index() >= result.firstIndex()
-                                            && reported.head().index() <= result.knownIndex())
+                    .filter(reported ->
+                            journal.filter(reported.head().journal()::equals).isPresent()
+                                    && reported.head().index() >= result.firstIndex()
+                                    && reported.head().index() <= result.knownIndex())
                     .map(Known::by)
                     .distinct()
                     .toList();
@@ -303,12 +300,11 @@ public final class AuditCommand {
                         Math.max(0, result.knownIndex() - result.firstIndex() + 1),
                         witnesses(result, known),
                         result.head()
-                                .map(
-                                        head ->
-                                                KnownHashes.ARCHIVE_PREFIX
-                                                        + head.index()
-                                                        + ':'
-                                                        + head.hash())
+                                .map(head ->
+                                        KnownHashes.ARCHIVE_PREFIX
+                                                + head.index()
+                                                + ':'
+                                                + head.hash())
                                 .orElse(null));
             }
         }

@@ -108,11 +108,10 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                                             Escapes.readable(
                                                     one.key().kind(), one.setting(), one.value()))
                                     + one.appliedBy()
-                                            .map(
-                                                    head ->
-                                                            "  (applied by "
-                                                                    + HistoryOutput.author(head)
-                                                                    + ")")
+                                            .map(head ->
+                                                    "  (applied by "
+                                                            + HistoryOutput.author(head)
+                                                            + ")")
                                             .orElse("")));
         }
         table.print(out);

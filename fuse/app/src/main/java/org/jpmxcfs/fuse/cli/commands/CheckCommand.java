@@ -114,13 +114,12 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
                             history -> {
                                 HistoryView view = history.view();
                                 long end = System.nanoTime() + SEARCH_TIME_MAX.toNanos();
-                                return history.readPast(
-                                        past ->
-                                                new FaultOrigins(view, past.timeline(), check)
-                                                        .of(
-                                                                faults,
-                                                                () -> System.nanoTime() - end > 0,
-                                                                history.progress()));
+                                return history.readPast(past ->
+                                        new FaultOrigins(view, past.timeline(), check)
+                                                .of(
+                                                        faults,
+                                                        () -> System.nanoTime() - end > 0,
+                                                        history.progress()));
                             });
             if (found.isLimited()) {
                 note(
@@ -159,22 +158,17 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
     private void printOrigins(Map<ConfigFault, ChangeHead> origins) {
         Map<ChangeHead, Set<String>> places =
                 new TreeMap<>(Comparator.comparing(ChangeHead::number));
-        origins.forEach(
-                (fault, since) ->
-                        places.computeIfAbsent(since, absent -> new LinkedHashSet<>())
-                                .add(fault.place()));
+        origins.forEach((fault, since) ->
+                places.computeIfAbsent(since, absent -> new LinkedHashSet<>()).add(fault.place()));
         AuthorText authors = new AuthorText();
-        places.forEach(
-                (since, brought) ->
-                        out.printf(
-                                "since change %s, %s, %son %s: %s%n",
-                                since.label(),
-                                Facts.timeOfMillis(since.timeMillis()),
-                                since.by().isKnown()
-                                        ? "by " + authors.forPeople(since.by()) + " "
-                                        : "",
-                                since.node(),
-                                String.join("; ", brought)));
+        places.forEach((since, brought) ->
+                out.printf(
+                        "since change %s, %s, %son %s: %s%n",
+                        since.label(),
+                        Facts.timeOfMillis(since.timeMillis()),
+                        since.by().isKnown() ? "by " + authors.forPeople(since.by()) + " " : "",
+                        since.node(),
+                        String.join("; ", brought)));
     }
 
     /** Names the findings that a change of files brings. */

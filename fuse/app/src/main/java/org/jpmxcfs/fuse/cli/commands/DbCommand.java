@@ -259,17 +259,16 @@ public final class DbCommand extends CommandGroup {
             @Mixin JsonOption json)
             throws IOException {
         Path source = file.toAbsolutePath().normalize();
-        dataDir.locked(
-                data -> {
-                    requireNoMember(data);
-                    List<String> kept = List.of();
-                    if (acceptEdits && ReadOnlyJournal.isIn(data.journal())) {
-                        takeOver(data, source, json.text());
-                    } else {
-                        kept = replace(data, source, acceptEdits, json.text());
-                    }
-                    json.print(new Imported(data.database().toString(), source.toString(), kept));
-                });
+        dataDir.locked(data -> {
+            requireNoMember(data);
+            List<String> kept = List.of();
+            if (acceptEdits && ReadOnlyJournal.isIn(data.journal())) {
+                takeOver(data, source, json.text());
+            } else {
+                kept = replace(data, source, acceptEdits, json.text());
+            }
+            json.print(new Imported(data.database().toString(), source.toString(), kept));
+        });
     }
 
     /** Returns the names under which the former files are kept. */

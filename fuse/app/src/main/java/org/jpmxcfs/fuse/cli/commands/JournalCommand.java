@@ -276,11 +276,10 @@ public final class JournalCommand extends CommandGroup {
             Recovery recovery = Recovery.withDefaults(data, text::println, progress);
             List<Path> kept =
                     new ArrayList<>(
-                            recovery.repairJournal(
-                                    plan -> {
-                                        progress.clear();
-                                        showAndAsk(plan, yes, text);
-                                    }));
+                            recovery.repairJournal(plan -> {
+                                progress.clear();
+                                showAndAsk(plan, yes, text);
+                            }));
             DataReport done = recovery.examination().report();
             List<String> findings = new ArrayList<>(done.findings());
             progress.clear();

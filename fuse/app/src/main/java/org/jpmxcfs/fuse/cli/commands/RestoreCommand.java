@@ -182,15 +182,14 @@ public final class RestoreCommand extends PrintingCommand {
                                     at == null
                                             ? Optional.empty()
                                             : Optional.of(history.resolve(at));
-                            return history.readPast(
-                                    past -> {
-                                        Moment last = Moment.after(past.timeline().lastIndex());
-                                        return target.write(
-                                                history.recording(),
-                                                past,
-                                                wanted.orElse(last),
-                                                history.progress());
-                                    });
+                            return history.readPast(past -> {
+                                Moment last = Moment.after(past.timeline().lastIndex());
+                                return target.write(
+                                        history.recording(),
+                                        past,
+                                        wanted.orElse(last),
+                                        history.progress());
+                            });
                         });
         copy.warnings().forEach(this::note);
         if (json.isWanted()) {

@@ -94,10 +94,8 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
         if (found.version().isDirectory()) {
             List<String> names =
                     found.children().stream()
-                            .map(
-                                    child ->
-                                            Names.toText(child.name())
-                                                    + (child.isDirectory() ? "/" : ""))
+                            .map(child ->
+                                    Names.toText(child.name()) + (child.isDirectory() ? "/" : ""))
                             .sorted()
                             .toList();
             return new Shown(name, found.index(), null, null, names);

@@ -67,11 +67,10 @@ public final class UmountCommand extends PrintingCommand {
                 daemon.map(it -> DaemonCommands.ofProcess(it.pid(), path, DataDirectory.OF_SYSTEM))
                         .filter(DaemonCommands::isNeededByHa);
         unmount(path);
-        neededByHa.ifPresent(
-                service ->
-                        note(
-                                "this stops the service, and HA resets a node with HA guests after a minute without %s; start it again with %s"
-                                        .formatted(path, service.start())));
+        neededByHa.ifPresent(service ->
+                note(
+                        "this stops the service, and HA resets a node with HA guests after a minute without %s; start it again with %s"
+                                .formatted(path, service.start())));
         if (daemon.isPresent()) {
             awaitEnd(path, daemon.get());
         }

@@ -213,11 +213,8 @@ public final class WatchCommand extends PrintingCommand {
                 List<Change> changes = newChanges(batch, paths);
                 if (follower != null) {
                     newSteps(follower)
-                            .forEach(
-                                    save ->
-                                            changes.add(
-                                                    CompleteListing.changeOf(
-                                                            save, follower.nodes())));
+                            .forEach(save ->
+                                    changes.add(CompleteListing.changeOf(save, follower.nodes())));
                 }
                 changes.removeIf(change -> words.apply(change).isEmpty());
                 if (!changes.isEmpty()) {
@@ -243,11 +240,10 @@ public final class WatchCommand extends PrintingCommand {
                             progress, reader -> subscription.poll(reader, position, lastIndex));
         }
         batch.gap()
-                .ifPresent(
-                        gap ->
-                                note(
-                                        "changes of entries %d to %d are missing: the journal no longer has them"
-                                                .formatted(gap.firstIndex(), gap.lastIndex())));
+                .ifPresent(gap ->
+                        note(
+                                "changes of entries %d to %d are missing: the journal no longer has them"
+                                        .formatted(gap.firstIndex(), gap.lastIndex())));
         return batch;
     }
 
@@ -255,15 +251,10 @@ public final class WatchCommand extends PrintingCommand {
         return batch.deliveries().stream()
                 .map(Subscription.Delivery::change)
                 .filter(change -> isNew(change.head().number(), change.head().timeMillis()))
-                .map(
-                        change ->
-                                change.narrowed(
-                                        file ->
-                                                Optional.of(file)
-                                                        .filter(
-                                                                one ->
-                                                                        one.paths().stream()
-                                                                                .anyMatch(paths))))
+                .map(change ->
+                        change.narrowed(file ->
+                                Optional.of(file)
+                                        .filter(one -> one.paths().stream().anyMatch(paths))))
                 .filter(change -> glob == null || !change.files().isEmpty())
                 .collect(Collectors.toCollection(ArrayList::new));
     }

@@ -40,12 +40,11 @@ public final class BaselineOptions {
             named.add(TreePath.of(path).name());
         }
         StateFiles states =
-                new StateFiles(
-                        query -> {
-                            try (OpenPast past = OpenPast.of(live.data())) {
-                                return query.of(past);
-                            }
-                        });
+                new StateFiles(query -> {
+                    try (OpenPast past = OpenPast.of(live.data())) {
+                        return query.of(past);
+                    }
+                });
         return new DirectoryMerge(directory, named, live.files(), states, isOverwriting, notes);
     }
 

@@ -132,10 +132,9 @@ public final class Converters {
     private static Duration time(String word, Duration max, String range) {
         return duration(word)
                 .filter(length -> !length.isZero() && length.compareTo(max) <= 0)
-                .orElseThrow(
-                        () ->
-                                new TypeConversionException(
-                                        "give a time from " + range + ", not '" + word + "'"));
+                .orElseThrow(() ->
+                        new TypeConversionException(
+                                "give a time from " + range + ", not '" + word + "'"));
     }
 
     private static Optional<Duration> duration(String word) {

@@ -358,11 +358,9 @@ public record LiveMount(Path point, NodeStatus status) {
                         ANSWER_WITHIN,
                         () -> Files.readAllBytes(point.resolve(MountPoints.STATUS_FILE)));
         return StatusJson.find(json, NodeStatus.class)
-                .orElseThrow(
-                        () ->
-                                new UserException(
-                                        point
-                                                + ": what is mounted here is another version of jpmxcfs"));
+                .orElseThrow(() ->
+                        new UserException(
+                                point + ": what is mounted here is another version of jpmxcfs"));
     }
 
     private static UserException silence(Path point, Duration waited, SocketTimeoutException late) {

@@ -64,14 +64,10 @@ public final class HistoryOutput {
         ChangeHead head = change.head();
         Optional<String> removal =
                 change.files().stream()
-                        .flatMap(
-                                file ->
-                                        removed
-                                                .in(
-                                                        file.path(),
-                                                        file.indexBefore() + 1,
-                                                        file.indexAfter())
-                                                .stream())
+                        .flatMap(file ->
+                                removed
+                                        .in(file.path(), file.indexBefore() + 1, file.indexAfter())
+                                        .stream())
                         .findFirst()
                         .map(HistoryOutput::removal);
         if (isJson) {

@@ -54,12 +54,11 @@ public final class LineWriter extends PrintWriter {
     // JSON stays valid: it escapes what is below a space itself.
     private static String escaped(String text, Pattern unsafe) {
         return unsafe.matcher(text)
-                .replaceAll(
-                        found -> {
-                            char c = found.group().charAt(0);
-                            return c == '\n'
-                                    ? "\\\\n"
-                                    : (c < ' ' ? "\\\\x%02x" : "\\\\u%04x").formatted((int) c);
-                        });
+                .replaceAll(found -> {
+                    char c = found.group().charAt(0);
+                    return c == '\n'
+                            ? "\\\\n"
+                            : (c < ' ' ? "\\\\x%02x" : "\\\\u%04x").formatted((int) c);
+                });
     }
 }

@@ -99,12 +99,8 @@ public record UndoDialogue(
     }
 
     private static void printStaying(PrintWriter people, List<UndoReport.Listed> changes) {
-        changes.forEach(
-                one ->
-                        people.println(
-                                heading(one)
-                                        + ", is skipped and stays in effect: "
-                                        + one.reason()));
+        changes.forEach(one ->
+                people.println(heading(one) + ", is skipped and stays in effect: " + one.reason()));
     }
 
     private RefusedException reported(RefusedException refused) {

@@ -75,13 +75,10 @@ public record ApiContext(
     /** Plans on the present tree, with one round trip to the daemon for all its files. */
     <T> T plan(Author by, Planning<T> planning) throws IOException {
         Optional<ProxmoxApi> api = proxmox.get();
-        return read(
-                reader ->
-                        files.by(by)
-                                .readInOneLook(
-                                        now ->
-                                                planning.of(
-                                                        reader, new RestorationTarget(now, api))));
+        return read(reader ->
+                files.by(by)
+                        .readInOneLook(
+                                now -> planning.of(reader, new RestorationTarget(now, api))));
     }
 
     /** Why an answer about the present may be outdated; empty while the node records. */

@@ -89,10 +89,8 @@ final class Feed implements AutoCloseable {
             LiveHistory.News news = history.after(after, CHANGES_MAX);
             return new Steps(
                     news.changes().stream()
-                            .filter(
-                                    step ->
-                                            step.index() <= last
-                                                    && !ChangeFilter.isUnfinished(step))
+                            .filter(step ->
+                                    step.index() <= last && !ChangeFilter.isUnfinished(step))
                             .toList(),
                     news.from(),
                     history.nodes());
@@ -161,12 +159,9 @@ final class Feed implements AutoCloseable {
                             .read(
                                     ProgressListener.NONE,
                                     history ->
-                                            history.readSteps(
-                                                    steps ->
-                                                            Steps.between(
-                                                                    steps,
-                                                                    Math.min(oldest, now),
-                                                                    now)));
+                                            history.readSteps(steps ->
+                                                    Steps.between(
+                                                            steps, Math.min(oldest, now), now)));
             Iterator<ObjectNode> json =
                     StepJson.of(context.history(), news.steps(), news.nodes()).iterator();
             Map<PathChange, String> texts = new LinkedHashMap<>();
@@ -196,14 +191,13 @@ final class Feed implements AutoCloseable {
         } else if (watcher.last < from) {
             gap(watcher, from);
         }
-        texts.forEach(
-                (change, text) -> {
-                    if (change.index() > watcher.last
-                            && watcher.request.maySee(change)
-                            && watcher.wanted.includes(change)) {
-                        watcher.stream.send("change", Long.toString(change.index()), text);
-                    }
-                });
+        texts.forEach((change, text) -> {
+            if (change.index() > watcher.last
+                    && watcher.request.maySee(change)
+                    && watcher.wanted.includes(change)) {
+                watcher.stream.send("change", Long.toString(change.index()), text);
+            }
+        });
         watcher.last = now;
     }
 

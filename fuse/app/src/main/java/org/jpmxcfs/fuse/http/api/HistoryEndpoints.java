@@ -61,21 +61,17 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
         Optional<String> by = request.text("by", AUTHOR_LENGTH_MAX);
         Predicate<String> files = files(request, path).and(request::maySee);
         ChangeFilter filter =
-                context.read(
-                        history ->
-                                new ChangeFilter(
-                                        history.bound(since), history.resolve(until), by, files));
+                context.read(history ->
+                        new ChangeFilter(history.bound(since), history.resolve(until), by, files));
         StepPage page =
-                readSteps(
-                        steps -> {
-                            EditSearch search = new EditSearch(steps, path, isBySteps, STEPS_MAX);
-                            List<PathChange> found =
-                                    new ArrayList<>(
-                                            search.newest(
-                                                    before, limit + 1, filter, request::maySee));
-                            Collections.reverse(found);
-                            return StepPage.of(found, steps.nodes(), limit, search.reached());
-                        });
+                readSteps(steps -> {
+                    EditSearch search = new EditSearch(steps, path, isBySteps, STEPS_MAX);
+                    List<PathChange> found =
+                            new ArrayList<>(
+                                    search.newest(before, limit + 1, filter, request::maySee));
+                    Collections.reverse(found);
+                    return StepPage.of(found, steps.nodes(), limit, search.reached());
+                });
         ObjectNode answer = ApiJson.object().put("private", TreePaths.isSecret(path));
         answer.putArray("changes")
                 .addAll(StepJson.of(context.history(), page.steps(), page.nodes()));
@@ -97,17 +93,13 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
         int limit = request.limit();
         long before = request.number("before").orElse(Long.MAX_VALUE);
         StepPage page =
-                readSteps(
-                        steps ->
-                                StepPage.of(
-                                        steps.renames(
-                                                "nodes",
-                                                before,
-                                                limit + 1,
-                                                HistoryEndpoints::isMigration),
-                                        steps.nodes(),
-                                        limit,
-                                        0));
+                readSteps(steps ->
+                        StepPage.of(
+                                steps.renames(
+                                        "nodes", before, limit + 1, HistoryEndpoints::isMigration),
+                                steps.nodes(),
+                                limit,
+                                0));
         Iterator<ObjectNode> json =
                 StepJson.of(context.history(), page.steps(), page.nodes()).iterator();
         ObjectNode answer = ApiJson.object();
@@ -139,15 +131,13 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
         Predicate<String> isWanted = files(request, path);
         boolean withSecrets = request.asksForSecrets(false);
         Result result =
-                context.read(
-                        history -> {
-                            Optional<PastMoment> end = history.locate(to);
-                            Optional<PastMoment> start = history.locate(from);
-                            return new Result(
-                                    history.compare(
-                                            subject, start, end, isWanted, COMPARED_BYTES_MAX),
-                                    history.warnings(subject, start, end, request::maySee));
-                        });
+                context.read(history -> {
+                    Optional<PastMoment> end = history.locate(to);
+                    Optional<PastMoment> start = history.locate(from);
+                    return new Result(
+                            history.compare(subject, start, end, isWanted, COMPARED_BYTES_MAX),
+                            history.warnings(subject, start, end, request::maySee));
+                });
         Comparison compared = result.compared();
         if (withSecrets) {
             request.logReading(path);

@@ -49,13 +49,12 @@ public final class PlotSamples {
                         .put("databaseWrittenBytes", status.database().writtenBytes());
         ArrayNode members = sample.putArray("members");
         StatusEndpoints.members(status.order(), context.nodeName())
-                .forEach(
-                        member ->
-                                members.addObject()
-                                        .put("name", member.name())
-                                        .put("online", member.online())
-                                        .put("lag", member.lag())
-                                        .put("roundTripMicros", member.roundTripMicros()));
+                .forEach(member ->
+                        members.addObject()
+                                .put("name", member.name())
+                                .put("online", member.online())
+                                .put("lag", member.lag())
+                                .put("roundTripMicros", member.roundTripMicros()));
         if (samples.size() == SAMPLES_MAX) {
             samples.removeFirst();
         }

@@ -84,9 +84,8 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
         List<Guest> page = isMore ? found.subList(0, limit) : found;
         ObjectNode answer = ApiJson.object().put("total", all.size());
         ArrayNode nodes = answer.putArray("nodes");
-        counts.forEach(
-                (name, count) ->
-                        nodes.addObject().put("name", Names.toText(name)).put("guests", count));
+        counts.forEach((name, count) ->
+                nodes.addObject().put("name", Names.toText(name)).put("guests", count));
         ArrayNode guests = answer.putArray("guests");
         page.forEach(guest -> guests.add(json(tree, guest)));
         answer.put("next", isMore ? (Long) page.get(page.size() - 1).id() : null);

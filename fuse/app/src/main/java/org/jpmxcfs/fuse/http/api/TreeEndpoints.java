@@ -162,16 +162,14 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
     }
 
     private WebResponse readAt(Moment at, PastAnswer answer) throws IOException {
-        return context.read(
-                history -> {
-                    PastMoment moment = history.locate(at);
-                    return history.readPast(
-                            past -> {
-                                try (PastState then = past.at(moment.index(), history.progress())) {
-                                    return moment.read(() -> answer.of(then, moment));
-                                }
-                            });
-                });
+        return context.read(history -> {
+            PastMoment moment = history.locate(at);
+            return history.readPast(past -> {
+                try (PastState then = past.at(moment.index(), history.progress())) {
+                    return moment.read(() -> answer.of(then, moment));
+                }
+            });
+        });
     }
 
     private static WebResponse content(

@@ -170,11 +170,10 @@ record ViewEndpoints(ApiContext context) {
 
     /** A filter of paths lets a moved file pass by either path, and the other may be secret. */
     private static Change visible(Change change, ApiRequest request) {
-        return change.narrowed(
-                file ->
-                        file.paths().stream().allMatch(request::maySee)
-                                ? Optional.of(file)
-                                : Optional.empty());
+        return change.narrowed(file ->
+                file.paths().stream().allMatch(request::maySee)
+                        ? Optional.of(file)
+                        : Optional.empty());
     }
 
     private static ObjectNode withAuthor(ObjectNode json, ChangeHead head) {

@@ -34,14 +34,16 @@ class CommandJsonTest {
                     "level" : "OK",
                     "text" : "findings in the configuration: 2, see 'jpmxcfs check'"
                   } ]
-                }""",
+                }\
+                """,
                 StatusJson.tree(report.verdict()).toPrettyString());
         assertEquals(
                 """
                 {
                   "level" : "OK",
                   "reasons" : [ ]
-                }""",
+                }\
+                """,
                 StatusJson.tree(new HealthReport().verdict()).toPrettyString());
     }
 
@@ -56,7 +58,8 @@ class CommandJsonTest {
                     "hint" : true,
                     "code" : "no-backup"
                   } ]
-                }""",
+                }\
+                """,
                 StatusJson.tree(
                                 new Findings(
                                         List.of(
@@ -70,7 +73,8 @@ class CommandJsonTest {
                 """
                 {
                   "findings" : [ ]
-                }""",
+                }\
+                """,
                 StatusJson.tree(new Findings(List.of())).toPrettyString());
     }
 

@@ -67,13 +67,12 @@ class EntryTextTest {
 
         // when
         entries()
-                .forEach(
-                        entry ->
-                                text.append(
-                                                entryText
-                                                        .json(entry, null)
-                                                        .replaceFirst("^..index.:[0-9]+,", ""))
-                                        .append('\n'));
+                .forEach(entry ->
+                        text.append(
+                                        entryText
+                                                .json(entry, null)
+                                                .replaceFirst("^..index.:[0-9]+,", ""))
+                                .append('\n'));
 
         // then
         String start =
@@ -101,16 +100,9 @@ class EntryTextTest {
     private static List<Entry> entries() {
         long time = 1_795_359_845_678L;
         return EVERY_KIND.stream()
-                .map(
-                        mutation ->
-                                new Entry(
-                                        1 + EVERY_KIND.indexOf(mutation),
-                                        2,
-                                        3,
-                                        9,
-                                        time,
-                                        AUTHOR,
-                                        mutation))
+                .map(mutation ->
+                        new Entry(
+                                1 + EVERY_KIND.indexOf(mutation), 2, 3, 9, time, AUTHOR, mutation))
                 .toList();
     }
 }

@@ -76,7 +76,8 @@ class FactsTest {
         assertEquals(
                 json.readTree(
                         """
-                        {"startTime":"1970-01-01T00:01:00.000Z","startTimeMillis":60000,"thirdTime":3}"""),
+                        {"startTime":"1970-01-01T00:01:00.000Z","startTimeMillis":60000,"thirdTime":3}\
+                        """),
                 json.readTree(text.toString()));
         assertEquals(
                 "{\"startTime\":60,\"thirdTime\":3}",

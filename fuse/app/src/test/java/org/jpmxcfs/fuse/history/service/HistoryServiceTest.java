@@ -162,11 +162,10 @@ class HistoryServiceTest {
         HistoryReader.UndoChoice<UndoPlan> waiting =
                 undo -> {
                     FutureTask<Long> other =
-                            new FutureTask<>(
-                                    () ->
-                                            resident.read(
-                                                    ProgressListener.NONE,
-                                                    it -> it.locate(Moment.after(1)).index()));
+                            new FutureTask<>(() ->
+                                    resident.read(
+                                            ProgressListener.NONE,
+                                            it -> it.locate(Moment.after(1)).index()));
                     DaemonThreads.create("other", other).start();
                     throw new IOException("entry " + assertDoesNotThrow(() -> other.get()));
                 };

@@ -47,9 +47,8 @@ class PageSourcesTest {
         List<String> missing =
                 listed.values().stream()
                         .filter(resource -> !resource.isEmpty())
-                        .filter(
-                                resource ->
-                                        getClass().getClassLoader().getResource(resource) == null)
+                        .filter(resource ->
+                                getClass().getClassLoader().getResource(resource) == null)
                         .toList();
         // then
         assertEquals(sources().keySet(), own);

@@ -16,7 +16,8 @@ class ServiceJobsTest {
                     171 pvedaemon.service  reload  waiting
                     172 pvestatd.service   restart running
                     173 pve-ha-lrm.service stop    running
-                    174 session-4.scope    stop    running""");
+                    174 session-4.scope    stop    running\
+                    """);
 
     @Test
     void shouldTellARestartFromAStop() {

@@ -108,10 +108,8 @@ public record AdoptionPlan(
             Optional<GuestPath> holder = ids.holder(guest.id());
             Optional<GuestPath> same =
                     holder.filter(path -> present.isAt(path, next))
-                            .or(
-                                    () ->
-                                            present.renumbered(
-                                                    next, path -> !wanted.contains(path.id())));
+                            .or(() ->
+                                    present.renumbered(next, path -> !wanted.contains(path.id())));
             Optional<GuestPath> copy = isDecided ? Optional.empty() : present.copyOf(next.config());
             if (same.isPresent()) {
                 FormerGuest found =

@@ -270,10 +270,8 @@ final class GuestReferences {
         Set<Named> names = References.names(path, section);
         return names.contains(new Named(Target.NODE, node))
                 || names.stream()
-                        .anyMatch(
-                                named ->
-                                        named.target() == Target.GUEST
-                                                && guests.containsKey(named.name()));
+                        .anyMatch(named ->
+                                named.target() == Target.GUEST && guests.containsKey(named.name()));
     }
 
     /** Whether a section is a backup job for all guests, or for a pool with guests that come. */

@@ -118,10 +118,9 @@ public record InheritedGuests(Origin origin, Set<Long> ids) {
         earlier.guests().list().forEach(guest -> known.put(guest.id(), guest));
         return later.guests().list().stream()
                 .filter(guest -> known.containsKey(guest.id()))
-                .filter(
-                        guest ->
-                                !configOf(guest, later)
-                                        .isAnotherThan(configOf(known.get(guest.id()), earlier)))
+                .filter(guest ->
+                        !configOf(guest, later)
+                                .isAnotherThan(configOf(known.get(guest.id()), earlier)))
                 .map(Guest::id)
                 .collect(Collectors.toSet());
     }

@@ -42,11 +42,10 @@ public final class PortRules {
     /** The same as {@link #write}, in a running cluster. */
     public static void writeLocked(SharedFiles tree, List<LinkAddress> own) throws IOException {
         ClusterLock.ofFile(tree, PATH, LockSupport::parkNanos)
-                .hold(
-                        locked -> {
-                            write(locked, own);
-                            return true;
-                        });
+                .hold(locked -> {
+                    write(locked, own);
+                    return true;
+                });
     }
 
     /**

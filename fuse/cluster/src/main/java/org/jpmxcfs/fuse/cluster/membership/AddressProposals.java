@@ -185,26 +185,21 @@ public final class AddressProposals {
         List<String> lines = new ArrayList<>();
         links.get()
                 .status()
-                .forEach(
-                        (member, link) -> {
-                            if (link.isUp()) {
-                                addresses.proposedFor(member).stream()
-                                        .filter(address -> !isReached(link, address))
-                                        .forEach(
-                                                address ->
-                                                        lines.add(describe(member, link, address)));
-                            }
-                        });
+                .forEach((member, link) -> {
+                    if (link.isUp()) {
+                        addresses.proposedFor(member).stream()
+                                .filter(address -> !isReached(link, address))
+                                .forEach(address -> lines.add(describe(member, link, address)));
+                    }
+                });
         return lines.stream().sorted().limit(UNREACHED_MAX).toList();
     }
 
     /** A member that keeps one connection can be tried at one of its addresses only. */
     private static boolean isReached(LinkStatus link, LinkAddress address) {
         return link.detours().stream()
-                .anyMatch(
-                        path ->
-                                path.isUp()
-                                        && (link.isSinglePath() || path.address().equals(address)));
+                .anyMatch(path ->
+                        path.isUp() && (link.isSinglePath() || path.address().equals(address)));
     }
 
     private String describe(int member, LinkStatus link, LinkAddress address) {

@@ -86,10 +86,8 @@ public record HostConfig(Path file) {
     private static boolean hasNode(ConfiguredCluster cluster, ConfiguredCluster.Node node) {
         return cluster.nodes().stream()
                 .filter(known -> known.id() == node.id())
-                .anyMatch(
-                        known ->
-                                known.name().equals(node.name())
-                                        || known.address().equals(node.address()));
+                .anyMatch(known ->
+                        known.name().equals(node.name()) || known.address().equals(node.address()));
     }
 
     private boolean hasDirectory() {

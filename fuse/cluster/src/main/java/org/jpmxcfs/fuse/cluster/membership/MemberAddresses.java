@@ -71,13 +71,10 @@ public final class MemberAddresses {
 
     /** Also uses the addresses of another configuration, until the one in effect changes. */
     public void fallBackOn(CorosyncConf other) {
-        executor.execute(
-                () ->
-                        fallBack(
-                                fallback,
-                                other.links().equals(configured)
-                                        ? LinkTable.EMPTY
-                                        : other.links()));
+        executor.execute(() ->
+                fallBack(
+                        fallback,
+                        other.links().equals(configured) ? LinkTable.EMPTY : other.links()));
     }
 
     private void fallBack(LinkTable expected, LinkTable next) {
@@ -109,10 +106,9 @@ public final class MemberAddresses {
     List<LinkAddress> proposedFor(int member) {
         LinkTable next = proposed;
         return next.of(member).stream()
-                .filter(
-                        address ->
-                                configured.find(self, address.link()).isPresent()
-                                        || next.find(self, address.link()).isPresent())
+                .filter(address ->
+                        configured.find(self, address.link()).isPresent()
+                                || next.find(self, address.link()).isPresent())
                 .toList();
     }
 

@@ -70,10 +70,9 @@ public final class MemberLimit {
                     .filter(member -> !supportsMore.test(member.id()))
                     .map(Member::name)
                     .reduce((one, next) -> one + ", " + next)
-                    .map(
-                            older ->
-                                    "the new members of corosync.conf are not added: "
-                                            + upgradeAdvice(older));
+                    .map(older ->
+                            "the new members of corosync.conf are not added: "
+                                    + upgradeAdvice(older));
         }
 
         /** The members of a file, without those that have to wait. */

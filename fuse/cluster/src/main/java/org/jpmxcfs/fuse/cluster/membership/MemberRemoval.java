@@ -47,9 +47,8 @@ public record MemberRemoval(
         boolean isKnown =
                 order.take().members().stream()
                         .filter(OrderStatus.Member::online)
-                        .allMatch(
-                                member ->
-                                        ProgramVersion.current().equals(member.report().version()));
+                        .allMatch(member ->
+                                ProgramVersion.current().equals(member.report().version()));
         remove(node, isKnown ? CorosyncConf::withSeparated : CorosyncConf::withoutNode);
     }
 
@@ -207,14 +206,13 @@ public record MemberRemoval(
     /** Lists the node again, as after a failure of another member that this node noticed late. */
     private UserException revert(String node, CorosyncConf before, MembershipFile.Removal edit) {
         try {
-            file.change(
-                    present -> {
-                        if (!Arrays.equals(present.toBytes(), edit.of(before, node).toBytes())) {
-                            throw new UserException("corosync.conf has changed meanwhile");
-                        }
-                        return CorosyncConf.parse(
-                                ConfigVersion.successor(before.toBytes(), present.toBytes()));
-                    });
+            file.change(present -> {
+                if (!Arrays.equals(present.toBytes(), edit.of(before, node).toBytes())) {
+                    throw new UserException("corosync.conf has changed meanwhile");
+                }
+                return CorosyncConf.parse(
+                        ConfigVersion.successor(before.toBytes(), present.toBytes()));
+            });
         } catch (IOException notReverted) {
             return new UserException(stillMember(node), notReverted);
         }

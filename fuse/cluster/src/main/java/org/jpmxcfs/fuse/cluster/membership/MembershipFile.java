@@ -56,17 +56,16 @@ public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
 
     private CorosyncConf writeNext(String path, Change change) throws IOException {
         return ClusterLock.ofFile(files, CorosyncConf.PATH, pauseNanos)
-                .hold(
-                        locked -> {
-                            for (String name : locked.list("")) {
-                                if (name.startsWith(STAGED)) {
-                                    locked.delete(name);
-                                }
-                            }
-                            CorosyncConf next = change.of(new MembershipFile(locked).read());
-                            locked.replace(path, next.toBytes());
-                            return next;
-                        });
+                .hold(locked -> {
+                    for (String name : locked.list("")) {
+                        if (name.startsWith(STAGED)) {
+                            locked.delete(name);
+                        }
+                    }
+                    CorosyncConf next = change.of(new MembershipFile(locked).read());
+                    locked.replace(path, next.toBytes());
+                    return next;
+                });
     }
 
     /**

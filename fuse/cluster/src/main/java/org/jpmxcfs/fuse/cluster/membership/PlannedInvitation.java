@@ -47,11 +47,10 @@ public final class PlannedInvitation {
         }
         host =
                 conf.member(self)
-                        .orElseThrow(
-                                () ->
-                                        new RefusedException(
-                                                "corosync.conf does not name this node, " + self,
-                                                "run the command on a node that corosync.conf lists"));
+                        .orElseThrow(() ->
+                                new RefusedException(
+                                        "corosync.conf does not name this node, " + self,
+                                        "run the command on a node that corosync.conf lists"));
         this.files = files;
         this.data = new DataDirectory(Path.of(status.daemon().dataDir()));
         this.node = node;

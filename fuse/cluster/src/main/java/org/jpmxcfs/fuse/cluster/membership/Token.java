@@ -55,10 +55,9 @@ public record Token(
             token = Optional.empty();
         }
         return token.filter(Token::isWhole)
-                .orElseThrow(
-                        () ->
-                                new UserException(
-                                        "the token is incomplete: copy the whole line that 'jpmxcfs cluster invite' printed"));
+                .orElseThrow(() ->
+                        new UserException(
+                                "the token is incomplete: copy the whole line that 'jpmxcfs cluster invite' printed"));
     }
 
     private boolean isWhole() {

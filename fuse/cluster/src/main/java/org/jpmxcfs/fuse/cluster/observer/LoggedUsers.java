@@ -103,10 +103,8 @@ final class LoggedUsers {
                         .filter(task -> task.line.pid() == pid)
                         .filter(task -> task.line.timeSeconds() >= seconds)
                         .filter(task -> task.line.timeSeconds() <= seconds + EDIT_SECONDS_MAX)
-                        .filter(
-                                task ->
-                                        CLONING.contains(task.upid.type())
-                                                || task.is(CREATING, guest))
+                        .filter(task ->
+                                CLONING.contains(task.upid.type()) || task.is(CREATING, guest))
                         .map(Task::author));
     }
 

@@ -369,10 +369,9 @@ public final class ObservedNode implements Ordering, Sequencer {
 
     private Optional<String> lagText() {
         return lag.filter(behind -> behind.version == materializer.tree().version())
-                .map(
-                        behind ->
-                                "changes are not recorded: pmxcfs has changed %s, and %s does not show it; check --database, or run 'systemctl restart pve-cluster'"
-                                        .formatted(behind.file, database));
+                .map(behind ->
+                        "changes are not recorded: pmxcfs has changed %s, and %s does not show it; check --database, or run 'systemctl restart pve-cluster'"
+                                .formatted(behind.file, database));
     }
 
     @Override

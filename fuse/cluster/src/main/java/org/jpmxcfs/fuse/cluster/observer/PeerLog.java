@@ -122,12 +122,10 @@ final class PeerLog {
 
     private static String unescaped(String text) {
         return ESCAPE.matcher(text)
-                .replaceAll(
-                        escape ->
-                                escape.group(1) == null
-                                        ? "\""
-                                        : Character.toString(
-                                                Integer.parseInt(escape.group(1), 16)));
+                .replaceAll(escape ->
+                        escape.group(1) == null
+                                ? "\""
+                                : Character.toString(Integer.parseInt(escape.group(1), 16)));
     }
 
     private static String cut(String text, int bytesMax) {

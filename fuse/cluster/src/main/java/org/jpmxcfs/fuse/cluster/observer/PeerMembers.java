@@ -31,13 +31,12 @@ final class PeerMembers {
             last =
                     LINE.matcher(text)
                             .results()
-                            .map(
-                                    line ->
-                                            new Member(
-                                                    line.group(1),
-                                                    Integer.parseInt(line.group(2)),
-                                                    line.group(3).equals("1"),
-                                                    line.group(4)))
+                            .map(line ->
+                                    new Member(
+                                            line.group(1),
+                                            Integer.parseInt(line.group(2)),
+                                            line.group(3).equals("1"),
+                                            line.group(4)))
                             .toList();
             return last;
         } catch (IOException notRunning) {

@@ -286,10 +286,9 @@ public record NodeRename(
     /** A warning that a renaming has not ended, with the remedy; empty if there is none. */
     public static Optional<String> warning(DataDirectory data) throws IOException {
         return Optional.ofNullable(NodeRecord.of(data).renaming())
-                .map(
-                        names ->
-                                "a part of the configuration has another name of this node: run 'jpmxcfs node rename %s' again, unless it still runs"
-                                        .formatted(names));
+                .map(names ->
+                        "a part of the configuration has another name of this node: run 'jpmxcfs node rename %s' again, unless it still runs"
+                                .formatted(names));
     }
 
     public void end() throws IOException {

@@ -77,11 +77,10 @@ public final class EngineConversion {
 
     Member self() throws IOException {
         return conf().member(nodeName)
-                .orElseThrow(
-                        () ->
-                                new UserException(
-                                        "corosync.conf does not list this node (%s): add the node, then try again"
-                                                .formatted(nodeName)));
+                .orElseThrow(() ->
+                        new UserException(
+                                "corosync.conf does not list this node (%s): add the node, then try again"
+                                        .formatted(nodeName)));
     }
 
     /** Makes this node a founding member, whose tree and history go on. */

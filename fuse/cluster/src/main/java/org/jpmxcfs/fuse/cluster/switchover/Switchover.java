@@ -87,11 +87,10 @@ public final class Switchover implements AutoCloseable {
                             .formatted(excess.get()));
         }
         Switchover begun = new Switchover(files, conf, pauseNanos);
-        return begun.lock.hold(
-                locked -> {
-                    begun.ask(locked, engine);
-                    return begun;
-                });
+        return begun.lock.hold(locked -> {
+            begun.ask(locked, engine);
+            return begun;
+        });
     }
 
     private void ask(SharedFiles locked, Engine engine) throws IOException {
@@ -125,13 +124,12 @@ public final class Switchover implements AutoCloseable {
         long last = lastIndex(answers);
         long fillersMax = Math.max(FILLERS_MIN, FILLERS_PER_NODE * conf.nodes().size());
         String tooShort = TOO_SHORT.formatted(fillersMax / 1_000_000);
-        answers.replaceAll(
-                (node, answer) ->
-                        request.engine() == Engine.NETTY
-                                        && answer.isReady()
-                                        && last - answer.lastIndex() > fillersMax
-                                ? new NodeReadiness(answer.id(), tooShort, answer.lastIndex())
-                                : answer);
+        answers.replaceAll((node, answer) ->
+                request.engine() == Engine.NETTY
+                                && answer.isReady()
+                                && last - answer.lastIndex() > fillersMax
+                        ? new NodeReadiness(answer.id(), tooShort, answer.lastIndex())
+                        : answer);
         return answers;
     }
 

@@ -432,15 +432,14 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
         if (!canReturn(decision)) {
             return false;
         }
-        host.replaceEngine(
-                () -> {
-                    if (canReturn(decision)) { // it has stored nothing until its end
-                        LOG.warn(
-                                "the new engine was not started by a majority of the nodes: this node returns to Corosync, as other nodes have done");
-                        decided(Seal.RECEIVED); // until it is removed
-                        conversion.leave();
-                    }
-                });
+        host.replaceEngine(() -> {
+            if (canReturn(decision)) { // it has stored nothing until its end
+                LOG.warn(
+                        "the new engine was not started by a majority of the nodes: this node returns to Corosync, as other nodes have done");
+                decided(Seal.RECEIVED); // until it is removed
+                conversion.leave();
+            }
+        });
         return host.engine() == Engine.COROSYNC;
     }
 

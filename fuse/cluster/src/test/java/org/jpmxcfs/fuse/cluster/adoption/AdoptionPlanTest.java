@@ -292,11 +292,10 @@ class AdoptionPlanTest {
             assertThrows(
                     InterruptedPlan.class,
                     () ->
-                            plan.carryOut(
-                                    edit -> {
-                                        paths.add(edit.path());
-                                        throw new InterruptedPlan();
-                                    }));
+                            plan.carryOut(edit -> {
+                                paths.add(edit.path());
+                                throw new InterruptedPlan();
+                            }));
 
             // then
             assertEquals(List.of(all.get(done).path()), paths);

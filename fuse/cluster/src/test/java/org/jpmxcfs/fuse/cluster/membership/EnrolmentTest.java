@@ -546,10 +546,9 @@ class EnrolmentTest {
         for (int i = 0; i < 4; i++) {
             String address = "10.0.1." + i;
             tries.add(
-                    threads.submit(
-                            () ->
-                                    joining(desk(CLOCK), CLOCK)
-                                            .join(token, 0, Optional.of(address), 5410)));
+                    threads.submit(() ->
+                            joining(desk(CLOCK), CLOCK)
+                                    .join(token, 0, Optional.of(address), 5410)));
         }
         threads.shutdown();
         assertTrue(threads.awaitTermination(10, TimeUnit.MINUTES));

@@ -164,15 +164,14 @@ class MemberRemovalTest {
         growTo(3, "none");
         AtomicBoolean isFirst = new AtomicBoolean(true);
         MemberRemoval own =
-                removalThrough(
-                        change -> {
-                            if (change instanceof Mutation.Rename rename
-                                    && rename.to().equals(Location.of(CorosyncConf.PATH))
-                                    && isFirst.getAndSet(false)) {
-                                assertDoesNotThrow(() -> file.remove("node2"));
-                            }
-                            return true;
-                        });
+                removalThrough(change -> {
+                    if (change instanceof Mutation.Rename rename
+                            && rename.to().equals(Location.of(CorosyncConf.PATH))
+                            && isFirst.getAndSet(false)) {
+                        assertDoesNotThrow(() -> file.remove("node2"));
+                    }
+                    return true;
+                });
 
         // when
         own.remove("node1");
@@ -188,11 +187,10 @@ class MemberRemovalTest {
         file.change(conf -> conf.withName("node1", "berlin"));
         leaderFollowsFile = false;
         MemberRemoval own =
-                removalThrough(
-                        change -> {
-                            leaderFollowsFile = true;
-                            return true;
-                        });
+                removalThrough(change -> {
+                    leaderFollowsFile = true;
+                    return true;
+                });
 
         // when
         own.remove("node1");

@@ -67,11 +67,10 @@ class LogCopierTest {
             Semaphore answer = new Semaphore(0);
             try {
                 new PmxcfsCalls(mount, Duration.ZERO)
-                        .brief(
-                                () -> {
-                                    answer.acquireUninterruptibly();
-                                    return "late";
-                                });
+                        .brief(() -> {
+                            answer.acquireUninterruptibly();
+                            return "late";
+                        });
             } finally {
                 answer.release();
             }

@@ -19,11 +19,10 @@ final class BackupRules {
             return false;
         }
         return edit.settings().stream()
-                .anyMatch(
-                        setting ->
-                                setting.name().equals("prune-backups")
-                                        ? keepsFewer(setting, kind)
-                                        : kind == ObjectKind.JOB && losesGuests(setting, edit));
+                .anyMatch(setting ->
+                        setting.name().equals("prune-backups")
+                                ? keepsFewer(setting, kind)
+                                : kind == ObjectKind.JOB && losesGuests(setting, edit));
     }
 
     /** A list or a pool that gives way to all guests loses none. */

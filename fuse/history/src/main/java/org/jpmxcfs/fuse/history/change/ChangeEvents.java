@@ -66,10 +66,9 @@ final class ChangeEvents {
         List<Event> events = events(key, file, sections);
         boolean isRoutine =
                 events.stream()
-                                .allMatch(
-                                        event ->
-                                                event instanceof Event.Bookkeeping
-                                                        || event instanceof Event.Unchanged)
+                                .allMatch(event ->
+                                        event instanceof Event.Bookkeeping
+                                                || event instanceof Event.Unchanged)
                         || isDefault(key, file, sections);
         return new ChangedObject(key, file, sections, events, List.of(), isRoutine);
     }
@@ -102,20 +101,17 @@ final class ChangeEvents {
     /** A narrowed change may lack some of the settings. */
     private List<Event.CleanedUp> cleanupsIn(ObjectChange edit) {
         return change.cleanupsOf(edit.key()).stream()
-                .filter(
-                        cleanup ->
-                                edit.effect() == Effect.REMOVED
-                                        || edit.settings().stream().anyMatch(cleanup::includes))
+                .filter(cleanup ->
+                        edit.effect() == Effect.REMOVED
+                                || edit.settings().stream().anyMatch(cleanup::includes))
                 .toList();
     }
 
     private static List<Event> withCleanups(ObjectChange edit, List<Event.CleanedUp> cleanups) {
         List<SettingChange> requested =
                 edit.settings().stream()
-                        .filter(
-                                setting ->
-                                        cleanups.stream()
-                                                .noneMatch(cleanup -> cleanup.includes(setting)))
+                        .filter(setting ->
+                                cleanups.stream().noneMatch(cleanup -> cleanup.includes(setting)))
                         .toList();
         List<Event> events = new ArrayList<>(cleanups);
         if (!requested.isEmpty()) {
@@ -183,9 +179,8 @@ final class ChangeEvents {
         }
         List<ChangedObject> causes =
                 whole.stream()
-                        .filter(
-                                object ->
-                                        whole.stream().noneMatch(owner -> isOwnedBy(object, owner)))
+                        .filter(object ->
+                                whole.stream().noneMatch(owner -> isOwnedBy(object, owner)))
                         .toList();
         return causes.size() == 1 ? Optional.of(causes.get(0)) : Optional.empty();
     }

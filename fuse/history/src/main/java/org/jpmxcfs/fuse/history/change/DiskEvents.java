@@ -193,10 +193,8 @@ final class DiskEvents {
         SettingChange setting = unexplained.get(disk.setting());
         if (setting != null
                 && Stream.of(setting.before(), setting.after())
-                        .allMatch(
-                                value ->
-                                        value.isEmpty()
-                                                || Disk.of(setting.name(), value).isPresent())) {
+                        .allMatch(value ->
+                                value.isEmpty() || Disk.of(setting.name(), value).isPresent())) {
             unexplained.remove(disk.setting());
         }
     }

@@ -85,16 +85,15 @@ final class EditChecksums {
                     addChecksums(key, setting, all);
                 } else if (setting.name().equals(GuestEvents.PENDING_REMOVALS)) {
                     deletedNames(setting.after().get())
-                            .forEach(
-                                    name ->
-                                            addChecksums(
-                                                    key.withSection(""),
-                                                    new SettingChange(
-                                                            name,
-                                                            ValueForm.TEXT,
-                                                            Optional.empty(),
-                                                            Optional.empty()),
-                                                    all));
+                            .forEach(name ->
+                                    addChecksums(
+                                            key.withSection(""),
+                                            new SettingChange(
+                                                    name,
+                                                    ValueForm.TEXT,
+                                                    Optional.empty(),
+                                                    Optional.empty()),
+                                            all));
                 } else {
                     addChecksums(key.withSection(""), setting, all);
                 }

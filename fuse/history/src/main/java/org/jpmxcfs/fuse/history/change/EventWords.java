@@ -75,14 +75,11 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
                     .addAll(phrase.items());
         }
         List<String> parts = new ArrayList<>();
-        byHeading.forEach(
-                (heading, items) -> {
-                    if (!items.isEmpty()) {
-                        parts.add(
-                                (heading.isEmpty() ? "" : heading + ": ")
-                                        + join.apply(items, ", "));
-                    }
-                });
+        byHeading.forEach((heading, items) -> {
+            if (!items.isEmpty()) {
+                parts.add((heading.isEmpty() ? "" : heading + ": ") + join.apply(items, ", "));
+            }
+        });
         return join.apply(parts, "; ");
     }
 

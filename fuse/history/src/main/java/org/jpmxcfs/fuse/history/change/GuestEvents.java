@@ -61,12 +61,11 @@ final class GuestEvents {
             return List.of(head.eventOf(new Event.DestructionBegun()));
         }
         node.filter(move -> move.before().isPresent() && move.after().isPresent())
-                .ifPresent(
-                        move ->
-                                events.add(
-                                        head.eventOf(
-                                                new Event.Migrated(
-                                                        move.before().get(), move.after().get()))));
+                .ifPresent(move ->
+                        events.add(
+                                head.eventOf(
+                                        new Event.Migrated(
+                                                move.before().get(), move.after().get()))));
         addSnapshots();
         boolean hasOtherData = addRollbackOrRestore();
         addTemplate();
@@ -134,10 +133,8 @@ final class GuestEvents {
             events.add(
                     head.eventOf(
                             new Event.RolledBack(
-                                    parent.or(
-                                            () ->
-                                                    file.guest()
-                                                            .flatMap(ChangedFile.Owner::parent)))));
+                                    parent.or(() ->
+                                            file.guest().flatMap(ChangedFile.Owner::parent)))));
         } else if (head.hasTask(TaskKind.RESTORE) && hasEnded) {
             events.add(0, new Event.Restored(true, Optional.empty()));
         } else {
@@ -190,14 +187,13 @@ final class GuestEvents {
     private List<String> appliedBy(SettingChange pending) {
         List<String> removals = List.of(pending.before().orElse("").split("[,;\\s!]+", -1));
         return settingsOf("").stream()
-                .filter(
-                        own ->
-                                pending.name().equals(PENDING_REMOVALS)
-                                        ? own.after().isEmpty() && removals.contains(own.name())
-                                        : own.name().equals(pending.name())
-                                                && pending.after().isEmpty()
-                                                && GuestValues.isApplied(
-                                                        own.name(), pending.before(), own.after()))
+                .filter(own ->
+                        pending.name().equals(PENDING_REMOVALS)
+                                ? own.after().isEmpty() && removals.contains(own.name())
+                                : own.name().equals(pending.name())
+                                        && pending.after().isEmpty()
+                                        && GuestValues.isApplied(
+                                                own.name(), pending.before(), own.after()))
                 .map(SettingChange::name)
                 .toList();
     }
@@ -206,10 +202,8 @@ final class GuestEvents {
         Map<Boolean, List<SettingChange>> byBookkeeping =
                 settings.stream()
                         .collect(
-                                Collectors.partitioningBy(
-                                        setting ->
-                                                KnownSettings.ofGuest(setting.name())
-                                                        .is(Trait.ROUTINE)));
+                                Collectors.partitioningBy(setting ->
+                                        KnownSettings.ofGuest(setting.name()).is(Trait.ROUTINE)));
         if (!byBookkeeping.get(false).isEmpty()) {
             events.add(
                     new Event.Edited(
@@ -225,16 +219,15 @@ final class GuestEvents {
     /** The section of cloud-init also changes with each edit of its settings. */
     private void addSpecialSections() {
         boolean isAlone = events.stream().allMatch(Event.Bookkeeping.class::isInstance);
-        sections.forEach(
-                (name, section) -> {
-                    if (name.equals("special:cloudinit") && isAlone) {
-                        events.add(head.eventOf(new Event.CloudInitRegenerated()));
-                    } else if (section.key().isUnknownSection()) {
-                        events.add(ChangeEvents.ofSection(section));
-                    } else if (name.startsWith("special:")) {
-                        events.add(new Event.Bookkeeping(section));
-                    }
-                });
+        sections.forEach((name, section) -> {
+            if (name.equals("special:cloudinit") && isAlone) {
+                events.add(head.eventOf(new Event.CloudInitRegenerated()));
+            } else if (section.key().isUnknownSection()) {
+                events.add(ChangeEvents.ofSection(section));
+            } else if (name.startsWith("special:")) {
+                events.add(new Event.Bookkeeping(section));
+            }
+        });
     }
 
     private Optional<String> newValue(String name) {

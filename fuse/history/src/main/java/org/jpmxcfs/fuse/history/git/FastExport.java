@@ -136,11 +136,10 @@ public final class FastExport {
                 // Earlier versions exported private keys, and what services write.
                 files.stream()
                         .filter(path -> !isExported(replayer.tree(), path))
-                        .filter(
-                                path ->
-                                        BackgroundPaths.isAny(path)
-                                                || Secrets.isSecretFile(
-                                                        path, content(replayer.tree(), path)))
+                        .filter(path ->
+                                BackgroundPaths.isAny(path)
+                                        || Secrets.isSecretFile(
+                                                path, content(replayer.tree(), path)))
                         .forEach(outdated::add);
             }
             files.removeIf(path -> !isExported(replayer.tree(), path));
@@ -323,11 +322,10 @@ public final class FastExport {
         StringBuilder text =
                 new StringBuilder("Merge commit " + apply.commit() + " into the tree\n");
         new TreeMap<>(apply.files())
-                .forEach(
-                        (path, blob) ->
-                                text.append("\n  ")
-                                        .append(text(path))
-                                        .append(blob.uncommitted() ? " (uncommitted)" : ""));
+                .forEach((path, blob) ->
+                        text.append("\n  ")
+                                .append(text(path))
+                                .append(blob.uncommitted() ? " (uncommitted)" : ""));
         return text.toString();
     }
 

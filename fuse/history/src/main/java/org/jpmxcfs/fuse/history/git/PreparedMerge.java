@@ -126,14 +126,13 @@ final class PreparedMerge implements AutoCloseable {
             throws IOException {
         Set<String> removed = new TreeSet<>();
         Map<String, byte[]> changed = new TreeMap<>();
-        files.forEach(
-                (path, content) -> {
-                    if (content == null) {
-                        removed.add(path);
-                    } else {
-                        changed.put(path, content);
-                    }
-                });
+        files.forEach((path, content) -> {
+            if (content == null) {
+                removed.add(path);
+            } else {
+                changed.put(path, content);
+            }
+        });
         String reference = references + name;
         return git.importTo(
                 reference,

@@ -68,10 +68,9 @@ final class AlertText {
     /** Adds what a batch has for an alert. */
     void add(Subscription.Batch batch, HistoryReader history) throws IOException {
         batch.gap()
-                .map(
-                        lost ->
-                                "entries %d to %d were not examined: the journal no longer has them"
-                                        .formatted(lost.firstIndex(), lost.lastIndex()))
+                .map(lost ->
+                        "entries %d to %d were not examined: the journal no longer has them"
+                                .formatted(lost.firstIndex(), lost.lastIndex()))
                 .ifPresent(gaps::add);
         for (Subscription.Delivery delivery : batch.deliveries()) {
             Change change = delivery.change();

@@ -59,11 +59,10 @@ public sealed interface MailLedger {
         @Override
         public void exclusively(Work work) throws IOException {
             ClusterLock.own(files, PATH, "jpmxcfs-daily-mail")
-                    .hold(
-                            locked -> {
-                                work.run(new InTree(locked));
-                                return true;
-                            });
+                    .hold(locked -> {
+                        work.run(new InTree(locked));
+                        return true;
+                    });
         }
     }
 

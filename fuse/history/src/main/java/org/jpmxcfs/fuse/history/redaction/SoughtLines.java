@@ -30,10 +30,8 @@ public final class SoughtLines {
                 index == past.timeline().baseIndex() // for what was written before the history
                         // begins
                         || past.changesOf(path).stream()
-                                .anyMatch(
-                                        step ->
-                                                step.firstIndex() <= index
-                                                        && index <= step.index());
+                                .anyMatch(step ->
+                                        step.firstIndex() <= index && index <= step.index());
         if (!isChange) {
             throw new RefusedException(
                     "%s has no change %d".formatted(Printable.path(path), index),

@@ -277,17 +277,14 @@ public final class HistoryReader implements AutoCloseable {
         return subject instanceof Subject.OfGuest
                 || path.isEmpty()
                 || readSteps(steps -> steps.knows(path))
-                || readPast(
-                        past -> {
-                            Timeline timeline = past.timeline();
-                            long oldest =
-                                    timeline.isKept(path, timeline.baseIndex())
-                                            ? timeline.baseIndex()
-                                            : timeline.journalBaseIndex();
-                            return new PastFiles(timeline, progress)
-                                    .underAnyName(path, oldest)
-                                    .isPresent();
-                        });
+                || readPast(past -> {
+                    Timeline timeline = past.timeline();
+                    long oldest =
+                            timeline.isKept(path, timeline.baseIndex())
+                                    ? timeline.baseIndex()
+                                    : timeline.journalBaseIndex();
+                    return new PastFiles(timeline, progress).underAnyName(path, oldest).isPresent();
+                });
     }
 
     /** The change that a word names; empty if it has not the form of a name. */
@@ -326,10 +323,8 @@ public final class HistoryReader implements AutoCloseable {
         HistoryView changes = view();
         return query.isAnsweredByView()
                 ? changes.newest(query, count)
-                : readPast(
-                        past ->
-                                new CompleteListing(changes, past.history(progress), query)
-                                        .newest(count));
+                : readPast(past ->
+                        new CompleteListing(changes, past.history(progress), query).newest(count));
     }
 
     /** Passes changes to a consumer, oldest first, until that returns false. */
@@ -344,11 +339,10 @@ public final class HistoryReader implements AutoCloseable {
             changes.forEach(query, out);
             return;
         }
-        readPast(
-                past -> {
-                    new CompleteListing(changes, past.history(progress), query).forEach(out);
-                    return query;
-                });
+        readPast(past -> {
+            new CompleteListing(changes, past.history(progress), query).forEach(out);
+            return query;
+        });
     }
 
     /** Runs a user's SQL; see {@link QueryViews#query}. */
@@ -436,21 +430,16 @@ public final class HistoryReader implements AutoCloseable {
 
     /** What one change did to each of its files, without the steps of others in between. */
     public List<FileDifference> differencesOf(Change change) throws IOException {
-        return readPast(
-                past -> {
-                    past.timeline().requireKnown(change.head().number());
-                    List<FileDifference> files = new ArrayList<>();
-                    ChangeContents.forEach(
-                            past.timeline(),
-                            List.of(change),
-                            progress,
-                            (part, file) -> files.add(file));
-                    files.removeIf(
-                            file ->
-                                    Arrays.equals(file.before(), file.after())
-                                            && file.pathBefore().equals(file.pathAfter()));
-                    return files;
-                });
+        return readPast(past -> {
+            past.timeline().requireKnown(change.head().number());
+            List<FileDifference> files = new ArrayList<>();
+            ChangeContents.forEach(
+                    past.timeline(), List.of(change), progress, (part, file) -> files.add(file));
+            files.removeIf(file ->
+                    Arrays.equals(file.before(), file.after())
+                            && file.pathBefore().equals(file.pathAfter()));
+            return files;
+        });
     }
 
     /** The entry before the newest change up to {@code last}; {@code last} if there is none. */

@@ -80,10 +80,8 @@ record ChangeMessage(SyslogFormat format, List<Coverage.Gap> gaps) {
         change.objects().stream()
                 .filter(object -> !object.isRoutine())
                 .findFirst()
-                .ifPresent(
-                        main ->
-                                Collections.rotate(
-                                        files.subList(0, files.indexOf(main.file()) + 1), 1));
+                .ifPresent(main ->
+                        Collections.rotate(files.subList(0, files.indexOf(main.file()) + 1), 1));
         return files;
     }
 

@@ -123,10 +123,9 @@ public final class ChosenSettings {
                 file.objects().stream()
                         .filter(object -> GuestSettings.isOwnSection(object.key()))
                         .flatMap(object -> object.settings().stream())
-                        .flatMap(
-                                setting ->
-                                        Stream.of(setting.before(), setting.after())
-                                                .map(value -> Disk.of(setting.name(), value)))
+                        .flatMap(setting ->
+                                Stream.of(setting.before(), setting.after())
+                                        .map(value -> Disk.of(setting.name(), value)))
                         .flatMap(Optional::stream)
                         .toList();
         Set<String> names = new HashSet<>(chosen);
@@ -157,11 +156,10 @@ public final class ChosenSettings {
             List<SettingChange> settings =
                     object.settings().stream()
                             .filter(it -> names(object, it).anyMatch(names::contains))
-                            .map(
-                                    it ->
-                                            GuestSettings.isOwnSection(object.key())
-                                                    ? GuestSettings.narrowed(it, names)
-                                                    : it)
+                            .map(it ->
+                                    GuestSettings.isOwnSection(object.key())
+                                            ? GuestSettings.narrowed(it, names)
+                                            : it)
                             .toList();
             if (!settings.isEmpty()) {
                 parts.add(new ObjectChange(object.key(), object.effect(), settings));

@@ -209,22 +209,20 @@ final class Draft {
     boolean differsFrom(Draft original) {
         return !merged(original, one -> one.files).isEmpty()
                 || merged(original, one -> one.directories).entrySet().stream()
-                        .anyMatch(
-                                it ->
-                                        !original.topmost(one -> one.directories.get(it.getKey()))
-                                                .equals(Optional.of(it.getValue())));
+                        .anyMatch(it ->
+                                !original.topmost(one -> one.directories.get(it.getKey()))
+                                        .equals(Optional.of(it.getValue())));
     }
 
     /** The actions that make the tree so. Each expects its file as this draft has seen it. */
     RestorationPlan plan() throws IOException {
         SortedMap<String, byte[]> wanted = new TreeMap<>();
         merged(null, one -> one.files)
-                .forEach(
-                        (path, content) -> {
-                            if (!Versions.isSame(content, read.get(path))) {
-                                wanted.put(path, content.orElse(null));
-                            }
-                        });
+                .forEach((path, content) -> {
+                    if (!Versions.isSame(content, read.get(path))) {
+                        wanted.put(path, content.orElse(null));
+                    }
+                });
         Map<String, Boolean> ways = merged(null, one -> one.direct);
         ways.values().removeIf(isDirect -> !isDirect);
         RestorationPlan plan =

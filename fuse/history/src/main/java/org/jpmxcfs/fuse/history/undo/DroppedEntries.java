@@ -46,11 +46,8 @@ record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> 
             List<ObjectChange> dropped =
                     save.cleanups().stream()
                             .filter(cleanup -> cleanup.cause().equals(removal.name()))
-                            .filter(
-                                    cleanup ->
-                                            cleanup.missing()
-                                                    .filter(returning::contains)
-                                                    .isPresent())
+                            .filter(cleanup ->
+                                    cleanup.missing().filter(returning::contains).isPresent())
                             .map(CleanedUp::dropped)
                             .toList();
             dropped.forEach(entry -> returning.add(entry.key())); // a user's token has permissions

@@ -283,19 +283,16 @@ record FileUndo(
         return since.size() == 1
                 && since.get(0)
                         .undo()
-                        .filter(
-                                range ->
-                                        range.isOfSeveral()
-                                                && range.contains(change.head().number()))
+                        .filter(range ->
+                                range.isOfSeveral() && range.contains(change.head().number()))
                         .isPresent();
     }
 
     private String byHand() {
         return file.pathBefore()
-                .map(
-                        path ->
-                                "'jpmxcfs show %s --at=%d' prints the earlier version"
-                                        .formatted(ShellWord.ofTree(path), file.indexBefore()))
+                .map(path ->
+                        "'jpmxcfs show %s --at=%d' prints the earlier version"
+                                .formatted(ShellWord.ofTree(path), file.indexBefore()))
                 .orElse("");
     }
 

@@ -301,10 +301,9 @@ final class GuestAdvice {
         return guest.changed.objects().stream()
                 .filter(section -> section.key().equals(guest.settings.key()))
                 .flatMap(section -> section.setting(GuestSettings.BOOT).stream())
-                .filter(
-                        boot ->
-                                boot.after().equals(present)
-                                        && GuestSettings.bootOrder(boot.before()).contains(slot))
+                .filter(boot ->
+                        boot.after().equals(present)
+                                && GuestSettings.bootOrder(boot.before()).contains(slot))
                 .map(boot -> guest.command("set", List.of("--boot", boot.before().orElseThrow())))
                 .toList();
     }

@@ -122,11 +122,10 @@ final class LaterChanges {
     /** Those that touched a setting, an object, or else the file; oldest first. */
     List<ChangeHead> touching(Optional<ObjectKey> object, Optional<String> setting) {
         return all.stream()
-                .filter(
-                        later ->
-                                object.isEmpty()
-                                        || replacesGuest(later)
-                                        || touches(later, object.get(), setting))
+                .filter(later ->
+                        object.isEmpty()
+                                || replacesGuest(later)
+                                || touches(later, object.get(), setting))
                 .map(Later::head)
                 .toList();
     }
@@ -194,13 +193,9 @@ final class LaterChanges {
     private List<Step> standing(Place place, SettingChange planned) throws IOException {
         List<Later> candidates =
                 all.stream()
-                        .filter(
-                                later ->
-                                        replacesGuest(later)
-                                                || touches(
-                                                        later,
-                                                        place.key,
-                                                        Optional.of(place.setting)))
+                        .filter(later ->
+                                replacesGuest(later)
+                                        || touches(later, place.key, Optional.of(place.setting)))
                         .toList();
         load(candidates);
         KeyedItems items = new KeyedItems(place.key.kind(), place.setting);
@@ -235,35 +230,25 @@ final class LaterChanges {
     /** A rollback or restore chooses all settings of its source, also those that stay the same. */
     private static boolean replacesGuest(Later later) {
         return later.change().objects().stream()
-                .anyMatch(
-                        object ->
-                                object.mayHave(Event.RolledBack.class)
-                                        || object.has(Event.Restored.class));
+                .anyMatch(object ->
+                        object.mayHave(Event.RolledBack.class) || object.has(Event.Restored.class));
     }
 
     private static boolean touches(Later later, ObjectKey key, Optional<String> setting) {
         boolean comesOrGoes =
                 later.edits()
-                        .anyMatch(
-                                it ->
-                                        it.key().equals(key)
-                                                && it.effect() != ObjectChange.Effect.CHANGED);
+                        .anyMatch(it ->
+                                it.key().equals(key) && it.effect() != ObjectChange.Effect.CHANGED);
         return comesOrGoes
                 || later.edits()
-                        .filter(
-                                object ->
-                                        object.key().equals(key)
-                                                || object.key()
-                                                        .equals(key.withSection(ObjectKey.PENDING)))
+                        .filter(object ->
+                                object.key().equals(key)
+                                        || object.key().equals(key.withSection(ObjectKey.PENDING)))
                         .flatMap(object -> object.settings().stream())
-                        .flatMap(
-                                it ->
-                                        Stream.concat(
-                                                Stream.of(it.name()), GuestSettings.namesIn(it)))
-                        .anyMatch(
-                                name ->
-                                        setting.map(name::equals)
-                                                .orElse(!GuestSettings.isState(name)));
+                        .flatMap(it ->
+                                Stream.concat(Stream.of(it.name()), GuestSettings.namesIn(it)))
+                        .anyMatch(name ->
+                                setting.map(name::equals).orElse(!GuestSettings.isState(name)));
     }
 
     /** The settings that differ between two contents; of a guest, those that were chosen. */
@@ -284,14 +269,10 @@ final class LaterChanges {
                             .changesTo(new GuestSettings(key, later.get()));
             changes = Stream.of(new ObjectChange(key, ObjectChange.Effect.CHANGED, chosen));
         }
-        changes.forEach(
-                change ->
-                        change.settings()
-                                .forEach(
-                                        setting ->
-                                                settings.put(
-                                                        new Place(change.key(), setting.name()),
-                                                        setting)));
+        changes.forEach(change ->
+                change.settings()
+                        .forEach(setting ->
+                                settings.put(new Place(change.key(), setting.name()), setting)));
         return settings;
     }
 }

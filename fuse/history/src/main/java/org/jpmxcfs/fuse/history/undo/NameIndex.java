@@ -69,12 +69,11 @@ final class NameIndex {
             List<T> found = new ArrayList<>();
             entries.getOrDefault(name, Collections.emptyNavigableMap())
                     .tailMap(undone.firstIndex(), false)
-                    .forEach(
-                            (number, some) -> {
-                                if (number != undone.number() && !takenBack.contains(number)) {
-                                    found.addAll(some);
-                                }
-                            });
+                    .forEach((number, some) -> {
+                        if (number != undone.number() && !takenBack.contains(number)) {
+                            found.addAll(some);
+                        }
+                    });
             return found;
         }
     }

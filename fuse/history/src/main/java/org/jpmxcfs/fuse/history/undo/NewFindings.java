@@ -109,11 +109,8 @@ final class NewFindings {
         return Stream.concat(
                         Stream.of(object.key().name(), object.key().section()),
                         object.settings().stream()
-                                .flatMap(
-                                        it ->
-                                                Stream.concat(
-                                                        Stream.of(it.name()),
-                                                        it.before().stream())))
+                                .flatMap(it ->
+                                        Stream.concat(Stream.of(it.name()), it.before().stream())))
                 .flatMap(NAME_SEPARATOR::splitAsStream);
     }
 
@@ -122,11 +119,9 @@ final class NewFindings {
         // The next guest with that id would inherit the permission.
         List<ConfigFault> faults =
                 plan.addedFaults().stream()
-                        .filter(
-                                it ->
-                                        !it.finding().hint()
-                                                || it.code()
-                                                        == FindingCode.PERMISSION_WITHOUT_GUEST)
+                        .filter(it ->
+                                !it.finding().hint()
+                                        || it.code() == FindingCode.PERMISSION_WITHOUT_GUEST)
                         .toList();
         if (faults.isEmpty()) {
             return;

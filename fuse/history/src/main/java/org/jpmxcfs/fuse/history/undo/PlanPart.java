@@ -39,10 +39,9 @@ record PlanPart(List<Action> actions, List<Change> changes) {
             if (directory.present().isEmpty() && directory.wanted().isEmpty()) {
                 groups.join(
                         plan.actions().stream()
-                                .filter(
-                                        it ->
-                                                isBelow(it.path(), directory)
-                                                        || isBelow(it.presentPath(), directory))
+                                .filter(it ->
+                                        isBelow(it.path(), directory)
+                                                || isBelow(it.presentPath(), directory))
                                 .map(it -> fileOf(it.path()))
                                 .toList());
             }
@@ -98,13 +97,11 @@ record PlanPart(List<Action> actions, List<Change> changes) {
 
     private static void joinCommon(
             Map<String, List<String>> some, Map<String, List<String>> others, Groups groups) {
-        some.forEach(
-                (name, files) -> {
-                    if (others.containsKey(name)) {
-                        groups.join(
-                                Stream.concat(files.stream(), others.get(name).stream()).toList());
-                    }
-                });
+        some.forEach((name, files) -> {
+            if (others.containsKey(name)) {
+                groups.join(Stream.concat(files.stream(), others.get(name).stream()).toList());
+            }
+        });
     }
 
     /** Its changes whose settings or objects the requests name; in doubt all of their file. */
@@ -128,11 +125,10 @@ record PlanPart(List<Action> actions, List<Change> changes) {
         return change.files().stream()
                 .filter(part -> fileOf(part.path()).equals(file))
                 .flatMap(part -> part.objects().stream())
-                .flatMap(
-                        edit ->
-                                edit.key().kind().isGuest()
-                                        ? edit.settings().stream().flatMap(GuestSettings::namesIn)
-                                        : Stream.of(edit.key().name().split(" ", -1)));
+                .flatMap(edit ->
+                        edit.key().kind().isGuest()
+                                ? edit.settings().stream().flatMap(GuestSettings::namesIn)
+                                : Stream.of(edit.key().name().split(" ", -1)));
     }
 
     private static Stream<String> pathsOf(Change change) {

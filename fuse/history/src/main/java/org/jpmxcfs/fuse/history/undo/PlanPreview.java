@@ -105,10 +105,8 @@ public final class PlanPreview {
         // An unused disk only ever goes because it is attached again; "removed" would alarm.
         List<SettingChange> settings =
                 update.get().changes().stream()
-                        .filter(
-                                setting ->
-                                        !Disk.isUnused(setting.name())
-                                                || setting.after().isPresent())
+                        .filter(setting ->
+                                !Disk.isUnused(setting.name()) || setting.after().isPresent())
                         .toList();
         add(label, new ObjectChange(key, ObjectChange.Effect.CHANGED, settings));
         changes.stream()

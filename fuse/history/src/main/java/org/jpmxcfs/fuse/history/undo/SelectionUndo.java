@@ -243,15 +243,11 @@ final class SelectionUndo {
                             .formatted(ObjectFile.keyOf(destroyed), refused.reason());
             changes.stream()
                     .takeWhile(later -> later.head().number() > staying.head().number())
-                    .filter(
-                            later ->
-                                    later.files().stream()
-                                            .anyMatch(it -> creates(it, destroyed.id())))
-                    .forEach(
-                            later ->
-                                    stayingChanges.putIfAbsent(
-                                            later.head().number(),
-                                            new RefusedException(reason, "")));
+                    .filter(later ->
+                            later.files().stream().anyMatch(it -> creates(it, destroyed.id())))
+                    .forEach(later ->
+                            stayingChanges.putIfAbsent(
+                                    later.head().number(), new RefusedException(reason, "")));
         }
     }
 
@@ -339,11 +335,8 @@ final class SelectionUndo {
         List<NewGuest> unplanned =
                 guests.stream().filter(guest -> !isRemovedWith(change, guest)).toList();
         Change rest =
-                change.narrowed(
-                        file ->
-                                isConfiguration(file, unplanned)
-                                        ? Optional.empty()
-                                        : Optional.of(file));
+                change.narrowed(file ->
+                        isConfiguration(file, unplanned) ? Optional.empty() : Optional.of(file));
         ChangeUndo undo = undoOf(rest);
         Draft next = undo.applyTo(before, takenBack, newGuests.keySet());
         if (!next.differsFrom(before)) {
@@ -393,19 +386,15 @@ final class SelectionUndo {
     private boolean hasRevokedSecret(Change change, Draft before, Draft after) throws IOException {
         List<ChangedFile> removedGuests =
                 change.objects().stream()
-                        .filter(
-                                object ->
-                                        object.mayHave(Event.Destroyed.class)
-                                                || object.mayHave(Event.DestructionBegun.class)
-                                                || object.has(Event.MovedAside.class))
+                        .filter(object ->
+                                object.mayHave(Event.Destroyed.class)
+                                        || object.mayHave(Event.DestructionBegun.class)
+                                        || object.has(Event.MovedAside.class))
                         .map(ChangedObject::file)
                         .toList();
         Change others =
-                change.narrowed(
-                        file ->
-                                removedGuests.contains(file)
-                                        ? Optional.empty()
-                                        : Optional.of(file));
+                change.narrowed(file ->
+                        removedGuests.contains(file) ? Optional.empty() : Optional.of(file));
         return !undoOf(others).secretsBetween(before, after).isEmpty();
     }
 

@@ -59,10 +59,9 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
     private static List<CleanedUp> retiredResults(ObjectChange edit, Change save) {
         return save.cleanupsOf(edit.key()).stream()
                 .filter(it -> it.retired().isPresent() && edit.effect() != Effect.REMOVED)
-                .filter(
-                        it ->
-                                it.dropped().effect() == Effect.REMOVED
-                                        || edit.settings().stream().anyMatch(it::includes))
+                .filter(it ->
+                        it.dropped().effect() == Effect.REMOVED
+                                || edit.settings().stream().anyMatch(it::includes))
                 .toList();
     }
 

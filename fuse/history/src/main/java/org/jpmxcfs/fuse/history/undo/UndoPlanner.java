@@ -107,11 +107,10 @@ public final class UndoPlanner {
         }
         past.timeline().requireKnown(number);
         return view.unabridged(number)
-                .orElseThrow(
-                        () ->
-                                new RefusedException(
-                                        "there is no change " + number,
-                                        "'jpmxcfs history' lists the changes"));
+                .orElseThrow(() ->
+                        new RefusedException(
+                                "there is no change " + number,
+                                "'jpmxcfs history' lists the changes"));
     }
 
     /** A change of a file that the view leaves out, such as the state of a service. */
@@ -119,9 +118,8 @@ public final class UndoPlanner {
         LiveHistory history = past.history(ProgressListener.NONE);
         return new EditSearch(history, path)
                 .with(number)
-                .filter(
-                        change ->
-                                change.takeover() == null && !ChangeFilter.isInView(change.place()))
+                .filter(change ->
+                        change.takeover() == null && !ChangeFilter.isInView(change.place()))
                 .map(change -> CompleteListing.changeOf(change, history.nodes()));
     }
 

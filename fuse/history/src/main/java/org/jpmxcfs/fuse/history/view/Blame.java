@@ -67,7 +67,8 @@ public record Blame(
             objects =
                     """
                     o.id IN (?1, (SELECT fw.id FROM objects guest JOIN objects fw USING (name)
-                        WHERE guest.id = ?1 AND fw.kind = 'guest-firewall'))""";
+                        WHERE guest.id = ?1 AND fw.kind = 'guest-firewall'))\
+                    """;
             which = of.guest().life();
         }
         ChangeReader changes = new ChangeReader(database);
@@ -81,7 +82,8 @@ public record Blame(
                 FROM objects o CROSS JOIN facts f ON f.object = o.id
                 JOIN keys k ON k.id = f.key JOIN texts t ON t.id = f.value
                 WHERE %s AND f.since <= ?2 AND f.until > ?2 AND k.name != ?3 AND o.kind != 'file'
-                ORDER BY o.kind NOT IN ('vm', 'ct'), o.id, k.section, k.name"""
+                ORDER BY o.kind NOT IN ('vm', 'ct'), o.id, k.section, k.name\
+                """
                         .formatted(Texts.whole("t"), objects),
                 row -> {
                     ObjectKind kind = ObjectKind.ofLabel(row.text(1)).orElseThrow();
@@ -142,7 +144,8 @@ public record Blame(
                         database.number(
                                 """
                                 SELECT max(e.old_set_by) FROM edits e JOIN keys k ON k.id = e.key
-                                WHERE e.change = ? AND e.object = ? AND k.name = ?""",
+                                WHERE e.change = ? AND e.object = ? AND k.name = ?\
+                                """,
                                 writer.firstIndex(),
                                 object,
                                 dropped.settings().get(0).name()));
@@ -163,7 +166,8 @@ public record Blame(
                         SELECT f.value, f.set_by, opened.change, closed.change FROM facts f
                         LEFT JOIN steps opened ON opened.entry = f.since
                         LEFT JOIN steps closed ON closed.entry = f.until
-                        WHERE f.object = ? AND f.key = ? AND f.since <= ? ORDER BY f.until DESC""",
+                        WHERE f.object = ? AND f.key = ? AND f.since <= ? ORDER BY f.until DESC\
+                        """,
                         row -> new Fact(row.number(1), row.number(2), row.number(3), row.number(4)),
                         object,
                         key,

@@ -76,9 +76,8 @@ final class ChangeGrouping {
             return Optional.empty();
         }
         return find(kept.getAsLong())
-                .filter(
-                        change ->
-                                !change.isTransfer && !facts(change, step).has(Contact.INTERLEAVED))
+                .filter(change ->
+                        !change.isTransfer && !facts(change, step).has(Contact.INTERLEAVED))
                 .or(() -> byRules(step));
     }
 

@@ -105,10 +105,9 @@ public record ChangeQuery(
      */
     private boolean createsOrDeletesSubject(Change change) {
         return change.files().stream()
-                .anyMatch(
-                        file ->
-                                file.path().equals(subject.path())
-                                        && file.objects().isEmpty()
-                                        && file.effect() != ObjectChange.Effect.CHANGED);
+                .anyMatch(file ->
+                        file.path().equals(subject.path())
+                                && file.objects().isEmpty()
+                                && file.effect() != ObjectChange.Effect.CHANGED);
     }
 }

@@ -53,13 +53,15 @@ final class ChangeReader {
                     GROUP BY earlier.change
                     HAVING count(*) = (SELECT count(*) FROM edits WHERE change = c.id)))
             ELSE (SELECT first.name FROM steps s JOIN steps first ON first.entry = s.change
-                WHERE s.entry = CAST(substr(c.task, 6) AS INTEGER)) END""";
+                WHERE s.entry = CAST(substr(c.task, 6) AS INTEGER)) END\
+            """;
 
     static final String HEAD_COLUMNS =
             """
             c.*, n.name AS node_name, a.uid, a.login_uid, a.program, a.api_user,
             (SELECT name FROM steps WHERE entry = c.id) AS change_name,
-            coalesce(c.undone, '1 ' || %s) AS undone_names"""
+            coalesce(c.undone, '1 ' || %s) AS undone_names\
+            """
                     .formatted(UNDONE_NAME);
 
     static final String HEAD_TABLES =
@@ -73,7 +75,8 @@ final class ChangeReader {
             SELECT o.id, o.path, o.kind, o.name, k.section, k.name, e.old, e.new, old.text, new.text
             FROM edits e JOIN objects o ON o.id = e.object JOIN keys k ON k.id = e.key
             LEFT JOIN texts old ON old.id = e.old LEFT JOIN texts new ON new.id = e.new
-            WHERE e.change = ? %s ORDER BY o.id, k.section, k.name""";
+            WHERE e.change = ? %s ORDER BY o.id, k.section, k.name\
+            """;
 
     private static final String HEAD =
             "SELECT %s FROM %s WHERE c.id = ?".formatted(HEAD_COLUMNS, HEAD_TABLES);
@@ -316,7 +319,8 @@ final class ChangeReader {
                         SELECT p.path, f.first, f.last, f.was, f.now, s.path, f.guest, f.guest_name,
                             f.has_other_lines, f.uid_was, f.uid_now
                         FROM files f JOIN paths p ON p.id = f.path LEFT JOIN paths s ON s.id = f.source
-                        WHERE f.change = ? ORDER BY f.last, p.path""",
+                        WHERE f.change = ? ORDER BY f.last, p.path\
+                        """,
                         row ->
                                 new PathRow(
                                         row.text(1),
@@ -371,7 +375,8 @@ final class ChangeReader {
                 """
                 SELECT %s FROM keys k JOIN facts f ON f.key = k.id JOIN texts t ON t.id = f.value
                 WHERE k.section = '' AND k.name = ?3 AND f.object = ?1
-                AND f.until > ?2 AND f.since <= ?2"""
+                AND f.until > ?2 AND f.since <= ?2\
+                """
                         .formatted(Texts.whole("t")),
                 row -> row.text(1),
                 life,
@@ -407,12 +412,11 @@ final class ChangeReader {
                 },
                 values);
         Map<String, List<ObjectChange>> objects = new HashMap<>();
-        parts.forEach(
-                (part, settings) ->
-                        objects.computeIfAbsent(
-                                        pathsOfGuests.getOrDefault(part.object(), part.path()),
-                                        path -> new ArrayList<>())
-                                .add(object(part.key(), settings)));
+        parts.forEach((part, settings) ->
+                objects.computeIfAbsent(
+                                pathsOfGuests.getOrDefault(part.object(), part.path()),
+                                path -> new ArrayList<>())
+                        .add(object(part.key(), settings)));
         return objects;
     }
 

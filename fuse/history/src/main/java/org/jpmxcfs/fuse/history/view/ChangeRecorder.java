@@ -65,7 +65,8 @@ final class ChangeRecorder {
                 database.list(
                         """
                         SELECT %s, (SELECT version FROM steps WHERE entry = c.number) AS last_version
-                        FROM %s ORDER BY c.number DESC LIMIT ?"""
+                        FROM %s ORDER BY c.number DESC LIMIT ?\
+                        """
                                 .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
                         this::reopened,
                         ChangeGrouping.OPEN_MAX);
@@ -84,7 +85,8 @@ final class ChangeRecorder {
                                 WHERE later.path = f.path AND later.change > ?1 AND later.last > f.last)
                             AND NOT EXISTS (
                                 SELECT 1 FROM files older
-                                WHERE older.path = f.path AND older.change BETWEEN ?2 AND ?1 AND older.last > f.last)""",
+                                WHERE older.path = f.path AND older.change BETWEEN ?2 AND ?1 AND older.last > f.last)\
+                            """,
                             row -> row.text(1),
                             change.id,
                             firstId);
@@ -161,12 +163,11 @@ final class ChangeRecorder {
                     dropsTraces,
                     head.firstIndex());
             grouping.find(head.firstIndex())
-                    .ifPresent(
-                            open -> {
-                                open.attributeTo(late.by(), request);
-                                open.client = late.client();
-                                open.traces = dropsTraces ? 0 : open.traces;
-                            });
+                    .ifPresent(open -> {
+                        open.attributeTo(late.by(), request);
+                        open.client = late.client();
+                        open.traces = dropsTraces ? 0 : open.traces;
+                    });
         }
     }
 
@@ -206,13 +207,12 @@ final class ChangeRecorder {
                             kept);
         }
         OpenChange change =
-                continued.orElseGet(
-                        () ->
-                                new OpenChange(
-                                        entry.index(),
-                                        entry.origin(),
-                                        step.transfer().isPresent(),
-                                        step.seconds()));
+                continued.orElseGet(() ->
+                        new OpenChange(
+                                entry.index(),
+                                entry.origin(),
+                                step.transfer().isPresent(),
+                                step.seconds()));
         change.number = entry.index();
         change.timeMillis = entry.timeMillis();
         change.noteSave(step.trace(), step.version());
@@ -291,22 +291,16 @@ final class ChangeRecorder {
     private List<FileStep> parse(StepReader.Part part, long entry) throws IOException {
         Map<String, Throwable> failures = new HashMap<>();
         List<FileStep> files =
-                part.read(
-                        (path, raw) -> {
-                            try {
-                                return raw.content()
-                                        .map(content -> versions.ofFile(path, content.toBytes()))
-                                        .orElseGet(
-                                                () ->
-                                                        Version.read(
-                                                                path,
-                                                                raw.state(),
-                                                                Optional.empty()));
-                            } catch (RuntimeException | StackOverflowError defect) {
-                                failures.put(path, defect);
-                                return Version.unread(raw.state());
-                            }
-                        });
+                part.read((path, raw) -> {
+                    try {
+                        return raw.content()
+                                .map(content -> versions.ofFile(path, content.toBytes()))
+                                .orElseGet(() -> Version.read(path, raw.state(), Optional.empty()));
+                    } catch (RuntimeException | StackOverflowError defect) {
+                        failures.put(path, defect);
+                        return Version.unread(raw.state());
+                    }
+                });
         for (Map.Entry<String, Throwable> failure : failures.entrySet()) {
             noteDefect(entry, failure.getKey(), failure.getValue());
         }
@@ -323,11 +317,10 @@ final class ChangeRecorder {
         }
         Optional<Map<String, Life>> lives = recordObjects(files, cause);
         if (lives.isEmpty()) {
-            files.replaceAll(
-                    file ->
-                            file.withVersions(
-                                    Version.unread(file.before().state()),
-                                    Version.unread(file.after().state())));
+            files.replaceAll(file ->
+                    file.withVersions(
+                            Version.unread(file.before().state()),
+                            Version.unread(file.after().state())));
             lives = recordObjects(files, cause); // a guest may have come, gone or moved
         }
         if (cause.change().isPresent()) {
@@ -408,7 +401,8 @@ final class ChangeRecorder {
                 AND object IN (SELECT id FROM objects WHERE path = ?)
                 AND NOT EXISTS (
                     SELECT 1 FROM keys k, objects o WHERE k.id = edits.key AND o.id = edits.object
-                    AND o.kind IN ('vm', 'ct') AND (k.section = ? OR (k.section = '' AND k.name = ?)))""",
+                    AND o.kind IN ('vm', 'ct') AND (k.section = ? OR (k.section = '' AND k.name = ?)))\
+                """,
                 change.id,
                 path,
                 GuestLife.LOCATION,
@@ -424,7 +418,8 @@ final class ChangeRecorder {
                     last = ?3, now = ?5, source = iif(?6 = 0, source, ?6),
                     guest = iif(?7 = 0, guest, ?7), guest_name = iif(?7 = 0, guest_name, ?8),
                     has_other_lines = has_other_lines OR ?9, is_opaque = ?10,
-                    uid_was = coalesce(uid_was, ?11), uid_now = coalesce(?12, uid_now)""",
+                    uid_was = coalesce(uid_was, ?11), uid_now = coalesce(?12, uid_now)\
+                """,
                 change.id,
                 ids.path(file.path()),
                 change.number,

@@ -56,7 +56,8 @@ final class ChangeSearch {
     private static final String OF_OBJECTS =
             """
             SELECT s.change FROM objects o CROSS JOIN facts f ON f.object = o.id
-            CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE\s""";
+            CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE\s\
+            """;
 
     /** A file had a path during the changes with ids from one to another. */
     private record Period(String path, long first, long last) {}
@@ -106,7 +107,8 @@ final class ChangeSearch {
                 """
                 SELECT %s FROM %s WHERE c.number > ? AND c.number <= ? AND EXISTS (
                     SELECT 1 FROM edits e CROSS JOIN keys k ON k.id = e.key WHERE e.change = c.id
-                    AND k.section NOT LIKE 'snapshot %%' AND (%s OR k.name = '' OR k.section = 'aliases'))"""
+                    AND k.section NOT LIKE 'snapshot %%' AND (%s OR k.name = '' OR k.section = 'aliases'))\
+                """
                         .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES, !onlyLives),
                 row -> {
                     out.accept(
@@ -178,7 +180,8 @@ final class ChangeSearch {
                 """
                 SELECT c.id, p.path FROM files opaque INDEXED BY opaque_files
                 CROSS JOIN change_log c ON c.id = opaque.change
-                CROSS JOIN paths p ON p.id = opaque.path WHERE\s"""
+                CROSS JOIN paths p ON p.id = opaque.path WHERE\s\
+                """
                         + String.join(" AND ", conditions),
                 row -> {
                     String path = row.text("path");
@@ -313,7 +316,8 @@ final class ChangeSearch {
                     AND t.change = (SELECT max(change) FROM files WHERE path = p.id)
                 JOIN files f ON f.change = t.change AND f.path = p.id AND f.now = ?
                 JOIN paths target ON target.id = t.path
-                WHERE p.path = ? AND t.change > ?""",
+                WHERE p.path = ? AND t.change > ?\
+                """,
                 row -> new Move(row.number(1), row.text(2)),
                 PathState.MOVED_AWAY.code(),
                 period.path(),
@@ -326,7 +330,8 @@ final class ChangeSearch {
                 """
                 SELECT f.change, s.path FROM paths p JOIN files f ON f.path = p.id
                 JOIN paths s ON s.id = f.source
-                WHERE p.path = ? AND f.change BETWEEN ? AND ? AND f.was = ? ORDER BY f.change DESC""",
+                WHERE p.path = ? AND f.change BETWEEN ? AND ? AND f.was = ? ORDER BY f.change DESC\
+                """,
                 row -> new Move(row.number(1), row.text(2)),
                 period.path(),
                 period.first(),
@@ -358,7 +363,8 @@ final class ChangeSearch {
                         UNION ALL SELECT change FROM files WHERE path IN (
                             SELECT id FROM paths WHERE path GLOB 'priv/*' OR 'file ' || path LIKE ?1)
                         UNION ALL SELECT id FROM change_log WHERE ?4 AND client LIKE ?1
-                        UNION ALL SELECT change FROM steps WHERE name = ?2 LIMIT ?3"""
+                        UNION ALL SELECT change FROM steps WHERE name = ?2 LIMIT ?3\
+                        """
                                 .formatted(OF_OBJECTS),
                         row -> row.number(1),
                         searchPattern(),
@@ -487,7 +493,8 @@ final class ChangeSearch {
                             """
                             SELECT DISTINCT o.name FROM texts t CROSS JOIN facts f ON f.value = t.id
                             CROSS JOIN objects o ON o.id = f.object WHERE coalesce(t.text LIKE ?1, 1)
-                            UNION SELECT name FROM objects WHERE kind || ' ' || name LIKE ?1""",
+                            UNION SELECT name FROM objects WHERE kind || ' ' || name LIKE ?1\
+                            """,
                             row -> row.text(1),
                             searchPattern());
             searchedObjects = Optional.of(Set.copyOf(names));
@@ -516,10 +523,8 @@ final class ChangeSearch {
                     ? Optional.of(file)
                     : file.withOnly(
                             file.objects().stream()
-                                    .filter(
-                                            object ->
-                                                    DependentObjects.belongsTo(
-                                                            of.guest().key(), object))
+                                    .filter(object ->
+                                            DependentObjects.belongsTo(of.guest().key(), object))
                                     .toList());
         }
         String subject = query.subject().path();
@@ -550,12 +555,11 @@ final class ChangeSearch {
         ChangedFile part =
                 file.withEntries(
                         file.entries().stream()
-                                .filter(
-                                        it ->
-                                                isWanted.test(
-                                                        EntryFile.at(file.path())
-                                                                .orElseThrow()
-                                                                .keyOf(it.name())))
+                                .filter(it ->
+                                        isWanted.test(
+                                                EntryFile.at(file.path())
+                                                        .orElseThrow()
+                                                        .keyOf(it.name())))
                                 .toList());
         boolean isKept =
                 file.entries().isEmpty()
@@ -575,13 +579,10 @@ final class ChangeSearch {
             boolean isWhole = query.search().isEmpty() || isNamed.test(object.key());
             List<SettingChange> settings =
                     object.settings().stream()
-                            .filter(
-                                    it ->
-                                            setting.isEmpty()
-                                                    || it.names()
-                                                            .anyMatch(
-                                                                    setting.get()
-                                                                            .asMatchPredicate()))
+                            .filter(it ->
+                                    setting.isEmpty()
+                                            || it.names()
+                                                    .anyMatch(setting.get().asMatchPredicate()))
                             .filter(it -> isWhole || isSearched(object.key().kind(), it))
                             .toList();
             // A snapshot repeats all settings of its guest, and changes none.
@@ -615,11 +616,10 @@ final class ChangeSearch {
         return key.toString().equals(word)
                 || key.name().equals(word)
                 || Stream.of(key.name().split(" ", -1))
-                        .anyMatch(
-                                part ->
-                                        part.equals(word)
-                                                || part.equals("@" + word)
-                                                || part.startsWith(word + "!"));
+                        .anyMatch(part ->
+                                part.equals(word)
+                                        || part.equals("@" + word)
+                                        || part.startsWith(word + "!"));
     }
 
     /** See {@link HistoryView#hasObject}. */
@@ -646,10 +646,8 @@ final class ChangeSearch {
 
     private boolean isSearched(String text) {
         return query.search()
-                .filter(
-                        part ->
-                                text.toLowerCase(Locale.ROOT)
-                                        .contains(part.toLowerCase(Locale.ROOT)))
+                .filter(part ->
+                        text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT)))
                 .isPresent();
     }
 }

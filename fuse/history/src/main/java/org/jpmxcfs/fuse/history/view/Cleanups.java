@@ -106,7 +106,8 @@ final class Cleanups {
                         """
                         SELECT e.old_set_by FROM objects o CROSS JOIN keys k CROSS JOIN edits e
                         WHERE o.name = ? AND o.kind = ? AND k.name = ? AND k.section = ''
-                        AND e.change = ? AND e.object = o.id AND e.key = k.id""",
+                        AND e.change = ? AND e.object = o.id AND e.key = k.id\
+                        """,
                         key.name(),
                         key.kind().label(),
                         line.name(),
@@ -130,7 +131,8 @@ final class Cleanups {
         return changes(
                         """
                         SELECT f.change FROM paths p JOIN files f ON f.path = p.id
-                        WHERE p.path = ? AND f.first > ? AND f.last <= ? AND f.was = f.now""",
+                        WHERE p.path = ? AND f.first > ? AND f.last <= ? AND f.was = f.now\
+                        """,
                         file.path(),
                         edit.number(),
                         file.indexBefore())
@@ -148,7 +150,8 @@ final class Cleanups {
                         WHERE own.change = ? AND later.change > ?
                         AND later.key = own.key AND later.object = own.object
                         AND later.old = own.new
-                        AND (later.old_set_by = own.change OR later.new = own.old)""",
+                        AND (later.old_set_by = own.change OR later.new = own.old)\
+                        """,
                         edit.firstIndex(),
                         file.indexAfter())
                 .flatMap(later -> later.undo().stream())
@@ -259,7 +262,8 @@ final class Cleanups {
                             """
                             SELECT max(f.until) FROM objects o CROSS JOIN keys k CROSS JOIN facts f
                             WHERE o.name = ? AND o.kind = ? AND k.name = ? AND k.section = ''
-                            AND f.object = o.id AND f.key = k.id AND f.since <= ?""",
+                            AND f.object = o.id AND f.key = k.id AND f.since <= ?\
+                            """,
                             key.name(),
                             key.kind().label(),
                             ViewSchema.EXISTS,

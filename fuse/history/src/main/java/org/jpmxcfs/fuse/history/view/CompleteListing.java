@@ -60,12 +60,11 @@ public final class CompleteListing {
     /** Passes changes to a consumer, oldest first, until that returns false. Call it once. */
     public void forEach(Predicate<Change> out) throws IOException {
         try {
-            others.forEach(
-                    edit -> {
-                        passViewUpTo(edit.index(), out);
-                        goesOn = goesOn && out.test(changeOf(edit, nodes));
-                        return goesOn;
-                    });
+            others.forEach(edit -> {
+                passViewUpTo(edit.index(), out);
+                goesOn = goesOn && out.test(changeOf(edit, nodes));
+                return goesOn;
+            });
             passViewUpTo(Long.MAX_VALUE, out);
         } catch (UncheckedIOException e) {
             throw e.getCause();

@@ -127,7 +127,8 @@ public final class Coverage {
                     s.entry, c.time_millis, g.is_deleted
                 FROM gaps g
                 LEFT JOIN steps s ON s.entry = (SELECT max(entry) FROM steps WHERE entry < g.entry)
-                LEFT JOIN change_log c ON c.id = s.change ORDER BY g.entry""",
+                LEFT JOIN change_log c ON c.id = s.change ORDER BY g.entry\
+                """,
                 row -> {
                     long entry = row.number(1);
                     // An empty tree has no last write, but only the first one is the start of the
@@ -260,7 +261,8 @@ public final class Coverage {
                 """
                 SELECT coalesce(
                     (SELECT entry FROM steps WHERE version <= ? ORDER BY entry DESC LIMIT 1), base)
-                FROM state""",
+                FROM state\
+                """,
                 version);
     }
 

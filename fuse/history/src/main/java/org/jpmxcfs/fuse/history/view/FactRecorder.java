@@ -83,7 +83,8 @@ final class FactRecorder {
                 SELECT o.kind, o.name, k.section, k.name, %s FROM objects o
                 JOIN facts f ON f.object = o.id AND f.until = ?
                 JOIN keys k ON k.id = f.key JOIN texts t ON t.id = f.value
-                WHERE o.path = ? AND k.section != ?"""
+                WHERE o.path = ? AND k.section != ?\
+                """
                         .formatted(Texts.whole("t")),
                 row -> {
                     ObjectKind kind = ObjectKind.ofLabel(row.text(1)).orElseThrow();
@@ -114,7 +115,8 @@ final class FactRecorder {
                             """
                             SELECT count(*) FROM keys k CROSS JOIN facts f ON f.key = k.id
                             CROSS JOIN texts t ON t.id = f.value
-                            WHERE f.object = ? AND k.section = ? AND k.name = ? AND %s = ?"""
+                            WHERE f.object = ? AND k.section = ? AND k.name = ? AND %s = ?\
+                            """
                                     .formatted(Texts.whole("t")),
                             object,
                             key.section(),
@@ -134,7 +136,8 @@ final class FactRecorder {
                 UPDATE facts AS f SET set_by = coalesce(
                     (SELECT old.set_by FROM facts old WHERE old.object = f.object AND old.key = f.key
                         AND old.until <= ?2 AND +old.value = f.value ORDER BY old.until DESC), set_by)
-                WHERE object = ?1 AND since = ?2""",
+                WHERE object = ?1 AND since = ?2\
+                """,
                 object,
                 entry);
     }

@@ -129,7 +129,8 @@ public final class GuestFinder {
                             CROSS JOIN keys k ON k.id = f.key
                             WHERE t.hash = ? AND t.text = ? AND k.section = ''
                             AND k.name IN ('name', 'hostname'))
-                        ORDER BY until, id""",
+                        ORDER BY until, id\
+                        """,
                 this::read,
                 name.hashCode(),
                 name);
@@ -140,7 +141,8 @@ public final class GuestFinder {
                 database.list(
                         """
                         SELECT f.since, f.until FROM keys k CROSS JOIN facts f ON f.key = k.id
-                        WHERE k.section = '' AND k.name = ? AND f.object = ? ORDER BY f.until""",
+                        WHERE k.section = '' AND k.name = ? AND f.object = ? ORDER BY f.until\
+                        """,
                         fact ->
                                 new GuestLife.Period(
                                         fact.number(1),

@@ -75,11 +75,8 @@ final class GuestRecorder {
     Map<String, Life> record(ObjectKey key, List<FileStep> files, Cause cause) throws IOException {
         Optional<Life> living = living(key);
         Optional<FileStep> from =
-                living.flatMap(
-                        life ->
-                                files.stream()
-                                        .filter(file -> file.path().equals(life.path()))
-                                        .findFirst());
+                living.flatMap(life ->
+                        files.stream().filter(file -> file.path().equals(life.path())).findFirst());
         Optional<FileStep> to =
                 Stream.concat(from.stream(), files.stream())
                         .filter(file -> file.after().state() == PathState.FILE)
@@ -121,7 +118,8 @@ final class GuestRecorder {
         return database.first(
                 """
                 SELECT id, path, guest_name, uid FROM objects
-                WHERE name = ? AND kind IN ('vm', 'ct') AND until >= ? ORDER BY until DESC""",
+                WHERE name = ? AND kind IN ('vm', 'ct') AND until >= ? ORDER BY until DESC\
+                """,
                 GuestRecorder::life,
                 Long.toString(id),
                 cause.change().map(change -> change.id).orElse(OPEN));
@@ -231,7 +229,8 @@ final class GuestRecorder {
                 SELECT o.id, o.path, o.guest_name, o.uid, c.number, o.is_destroyed, o.moved_away_millis
                 FROM objects o LEFT JOIN steps s ON s.entry = o.until
                 LEFT JOIN change_log c ON c.id = s.change
-                WHERE o.name = ? AND o.kind = ? AND o.until != ? ORDER BY o.until DESC""",
+                WHERE o.name = ? AND o.kind = ? AND o.until != ? ORDER BY o.until DESC\
+                """,
                 row -> new Ended(life(row), row.number(5), row.flag(6), row.number(7)),
                 key.name(),
                 key.kind().label(),

@@ -246,11 +246,10 @@ public final class HistoryView implements AutoCloseable {
             updater.store();
             DerivedDatabase database =
                     toRead(file, last)
-                            .orElseThrow(
-                                    () ->
-                                            new StoreException(
-                                                    StoreException.Reason.BUSY,
-                                                    file + " was replaced by another process"));
+                            .orElseThrow(() ->
+                                    new StoreException(
+                                            StoreException.Reason.BUSY,
+                                            file + " was replaced by another process"));
             return new HistoryView(database, updater::close, last);
         } catch (IOException | RuntimeException e) {
             updater.close();
@@ -338,7 +337,8 @@ public final class HistoryView implements AutoCloseable {
         String sql =
                 """
                 SELECT count(*) FROM change_log c JOIN files f ON f.change = c.id
-                JOIN paths p ON p.id = f.path WHERE c.number = ? AND p.path = ? AND f.is_opaque""";
+                JOIN paths p ON p.id = f.path WHERE c.number = ? AND p.path = ? AND f.is_opaque\
+                """;
         return database.number(sql, head.number(), path) > 0;
     }
 
@@ -350,7 +350,8 @@ public final class HistoryView implements AutoCloseable {
                 WHERE f.is_opaque AND f.first <= ?1 AND NOT EXISTS (
                     SELECT 1 FROM files later
                     WHERE later.path = f.path AND later.first > f.first AND later.first <= ?1)
-                ORDER BY p.path""",
+                ORDER BY p.path\
+                """,
                 row -> row.text(1),
                 index);
     }
@@ -388,7 +389,8 @@ public final class HistoryView implements AutoCloseable {
         return database.list(
                 """
                 SELECT path FROM (SELECT path FROM paths UNION SELECT path FROM objects)
-                WHERE substr(path, -length(?1)) = ?1 ORDER BY path LIMIT ?2""",
+                WHERE substr(path, -length(?1)) = ?1 ORDER BY path LIMIT ?2\
+                """,
                 row -> row.text(1),
                 "/" + path,
                 countMax);

@@ -43,7 +43,8 @@ public final class QueryViews {
             """
             (SELECT :t FROM keys k CROSS JOIN facts f ON f.object = o.id AND f.key = k.id
                 JOIN texts t ON t.id = f.value
-                WHERE k.section = '$1' AND k.name = '$2' AND f.until > :at AND f.since <= :at)""";
+                WHERE k.section = '$1' AND k.name = '$2' AND f.until > :at AND f.since <= :at)\
+            """;
 
     // "OFFSET 0" makes SQLite compute a view once and index it for a join, which it cannot do for
     // an id that is an expression.
@@ -115,7 +116,8 @@ public final class QueryViews {
             permissions AS SELECT substr(object, 1, instr(object, ' ') - 1) AS path,
                 substr(object, instr(object, ' ') + 1) AS user, setting AS role,
                 value = 'propagate' AS propagate
-                FROM settings WHERE kind = 'permission' ORDER BY 1, 2, 3""";
+                FROM settings WHERE kind = 'permission' ORDER BY 1, 2, 3\
+            """;
 
     private QueryViews() {}
 

@@ -236,12 +236,8 @@ final class StepReader {
                                 before.getOrDefault(path, RawFile.NOTHING),
                                 after.get(path));
         return Stream.concat(ofGuests.values().stream(), others.stream())
-                .<Part>map(
-                        part ->
-                                parser ->
-                                        part.stream()
-                                                .map(path -> read.apply(parser, path))
-                                                .toList())
+                .<Part>map(part ->
+                        parser -> part.stream().map(path -> read.apply(parser, path)).toList())
                 .toList();
     }
 
@@ -273,14 +269,8 @@ final class StepReader {
         Part part =
                 parser -> {
                     List<FileStep> files = new ArrayList<>();
-                    source.ifPresent(
-                            path ->
-                                    files.add(
-                                            between(
-                                                    parser,
-                                                    path,
-                                                    before.get(path),
-                                                    RawFile.MOVED_AWAY)));
+                    source.ifPresent(path ->
+                            files.add(between(parser, path, before.get(path), RawFile.MOVED_AWAY)));
                     if (before.containsKey(place)) {
                         files.add(
                                 new FileStep(

@@ -140,10 +140,9 @@ final class StepWindow {
     /** Whether a late author may change the view. Reads only. */
     boolean isAffectedBy(LateAuthor late) throws IOException {
         return slots.stream()
-                        .anyMatch(
-                                slot ->
-                                        late.firstIndex() <= slot.index()
-                                                && slot.index() <= late.lastIndex())
+                        .anyMatch(slot ->
+                                late.firstIndex() <= slot.index()
+                                        && slot.index() <= late.lastIndex())
                 || !recorder.namedBy(late, firstIndex()).isEmpty();
     }
 

@@ -58,14 +58,13 @@ public sealed interface Subject {
         public PathVersion at(OpenPast past, long index, ProgressListener progress)
                 throws IOException {
             return guest.fileAt(past, index, progress)
-                    .orElseThrow(
-                            () ->
-                                    new NotThereException(
-                                            "%s did not exist after entry %d; 'jpmxcfs history %d' shows when it did"
-                                                    .formatted(
-                                                            Printable.line(guest.toString()),
-                                                            index,
-                                                            guest.path().id())));
+                    .orElseThrow(() ->
+                            new NotThereException(
+                                    "%s did not exist after entry %d; 'jpmxcfs history %d' shows when it did"
+                                            .formatted(
+                                                    Printable.line(guest.toString()),
+                                                    index,
+                                                    guest.path().id())));
         }
 
         @Override

@@ -25,7 +25,8 @@ final class Texts {
             """
             coalesce(%1$s.text, (SELECT group_concat(chunk.text, '' ORDER BY g.key, c.key)
                 FROM json_each(%1$s.parts) g CROSS JOIN texts grouped ON grouped.id = g.value
-                CROSS JOIN json_each(grouped.text) c CROSS JOIN texts chunk ON chunk.id = c.value))""";
+                CROSS JOIN json_each(grouped.text) c CROSS JOIN texts chunk ON chunk.id = c.value))\
+            """;
 
     /** Deletes the rows that no fact needs. */
     static final String DELETE_UNUSED =
@@ -35,7 +36,8 @@ final class Texts {
                 WHERE t.parts IS NOT NULL AND t.id IN used),
             used_chunks AS (SELECT c.value AS id FROM used_groups g
                 CROSS JOIN texts t ON t.id = g.id CROSS JOIN json_each(t.text) c)
-            DELETE FROM texts WHERE id NOT IN used AND id NOT IN used_groups AND id NOT IN used_chunks""";
+            DELETE FROM texts WHERE id NOT IN used AND id NOT IN used_groups AND id NOT IN used_chunks\
+            """;
 
     private static final int UNCUT_CHARS_MAX = 512;
 
@@ -117,7 +119,8 @@ final class Texts {
                         """
                         SELECT c.value FROM texts t CROSS JOIN json_each(t.parts) g
                         CROSS JOIN texts grouped ON grouped.id = g.value
-                        CROSS JOIN json_each(grouped.text) c WHERE t.id = ? ORDER BY g.key, c.key""",
+                        CROSS JOIN json_each(grouped.text) c WHERE t.id = ? ORDER BY g.key, c.key\
+                        """,
                         row -> row.number(1),
                         id);
         return chunks.isEmpty() ? List.of(id) : chunks;

@@ -158,7 +158,8 @@ final class ViewSchema {
                     INSERT INTO change_log (
                         id, number, time_millis, origin, author, pid, task, request, takeover,
                         seconds, first_seconds, client, saver, lock, traces, undone, route)
-                    VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""",
+                    VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)\
+                    """,
                     id,
                     number,
                     timeMillis,

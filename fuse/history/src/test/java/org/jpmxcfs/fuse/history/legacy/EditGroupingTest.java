@@ -183,24 +183,22 @@ class EditGroupingTest {
     private List<String> shown() {
         Predicate<String> isShown = ChangeFilter.configurationIn("");
         return EditGrouping.of(steps).stream()
-                .filter(
-                        one ->
-                                new ChangeFilter(
-                                                java.util.Optional.empty(),
-                                                java.util.Optional.empty(),
-                                                java.util.Optional.empty(),
-                                                isShown)
-                                        .matches(one))
-                .map(
-                        one ->
-                                "%d %s %s%s %d %d"
-                                        .formatted(
-                                                one.index(),
-                                                one.kind().word(),
-                                                one.path(),
-                                                one.target() == null ? "" : " " + one.target(),
-                                                one.sizeBefore(),
-                                                one.sizeAfter()))
+                .filter(one ->
+                        new ChangeFilter(
+                                        java.util.Optional.empty(),
+                                        java.util.Optional.empty(),
+                                        java.util.Optional.empty(),
+                                        isShown)
+                                .matches(one))
+                .map(one ->
+                        "%d %s %s%s %d %d"
+                                .formatted(
+                                        one.index(),
+                                        one.kind().word(),
+                                        one.path(),
+                                        one.target() == null ? "" : " " + one.target(),
+                                        one.sizeBefore(),
+                                        one.sizeAfter()))
                 .toList();
     }
 

@@ -102,12 +102,11 @@ class HistoryCacheTest {
         write("second");
         advanceBase(first);
         Attributes file =
-                kept.read(
-                        past -> {
-                            try (PastState then = past.at(first, ProgressListener.NONE)) {
-                                return then.tree().find(FILE);
-                            }
-                        });
+                kept.read(past -> {
+                    try (PastState then = past.at(first, ProgressListener.NONE)) {
+                        return then.tree().find(FILE);
+                    }
+                });
         assertEquals("first", textAt(first));
 
         assertTrue(
@@ -185,15 +184,12 @@ class HistoryCacheTest {
                         new HistoryCache.Limits(Duration.ofDays(1), Duration.ZERO, 16L << 20));
 
         Throwable refusal =
-                kept.read(
-                        past ->
-                                CompletableFuture.supplyAsync(
-                                                () ->
-                                                        assertThrows(
-                                                                HistoryUnavailableException.class,
-                                                                this::opened))
-                                        .orTimeout(10, TimeUnit.MINUTES)
-                                        .join());
+                kept.read(past ->
+                        CompletableFuture.supplyAsync(() ->
+                                        assertThrows(
+                                                HistoryUnavailableException.class, this::opened))
+                                .orTimeout(10, TimeUnit.MINUTES)
+                                .join());
 
         assertEquals(
                 "the history is busy with other requests; try again later", refusal.getMessage());
@@ -220,10 +216,8 @@ class HistoryCacheTest {
     }
 
     private byte[] contentAt(long index) throws IOException {
-        return kept.read(
-                        past ->
-                                new PastFiles(past.timeline(), ProgressListener.NONE)
-                                        .at(FILE, index))
+        return kept.read(past ->
+                        new PastFiles(past.timeline(), ProgressListener.NONE).at(FILE, index))
                 .flatMap(PathVersion::content)
                 .orElseThrow();
     }

@@ -121,7 +121,8 @@ class ChangeMessageTest {
                     """
                     .* kind="delete" path="%s" .* apiRequest="qmdestroy 103" .* bytesBefore="9" changeName="khxwdfwg" marks="removal"]\
                     \\[file2@32473 kind="delete" path="firewall/103.fw" bytesBefore="20"] \
-                    vm 103 db: destroyed, with firewall by alice@pve""";
+                    vm 103 db: destroyed, with firewall by alice@pve\
+                    """;
             assertTrue(messages.get(0).matches(pattern.formatted(guest)), messages::toString);
         }
     }
@@ -223,12 +224,11 @@ class ChangeMessageTest {
                                                             true),
                                                     1)
                                             .get(0);
-                            return history.readSteps(
-                                    steps ->
-                                            new ChangeMessage(
-                                                            new SyslogFormat("node1", 12, false),
-                                                            history.view().coverage().gaps())
-                                                    .of(change, steps));
+                            return history.readSteps(steps ->
+                                    new ChangeMessage(
+                                                    new SyslogFormat("node1", 12, false),
+                                                    history.view().coverage().gaps())
+                                            .of(change, steps));
                         });
     }
 

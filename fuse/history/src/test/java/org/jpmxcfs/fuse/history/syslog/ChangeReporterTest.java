@@ -412,11 +412,10 @@ class ChangeReporterTest {
 
     private static List<String> paths(LogServer server) {
         return server.messages().stream()
-                .map(
-                        message -> {
-                            Matcher path = PATH.matcher(message);
-                            return path.find() ? path.group(1) : "";
-                        })
+                .map(message -> {
+                    Matcher path = PATH.matcher(message);
+                    return path.find() ? path.group(1) : "";
+                })
                 .toList();
     }
 }

@@ -153,11 +153,8 @@ class CredentialUndoTest {
                 assertThrows(
                                 RefusedException.class,
                                 () ->
-                                        bench.plan(
-                                                undo ->
-                                                        undo.of(
-                                                                first,
-                                                                new Subject.OfPath("no such;y"))))
+                                        bench.plan(undo ->
+                                                undo.of(first, new Subject.OfPath("no such;y"))))
                         .remedy();
 
         assertTrue(note.contains(INVITATION + "\\ \\$\\(id\\) --at="), note);

@@ -104,7 +104,8 @@ class DiskEditTest {
                 *--since*) echo '%s';;
                 *--until*) echo '[{}]';;
                 *) exit 1;;
-                esac""";
+                esac\
+                """;
         long edit = sed(CT, "disk-0", "disk-9");
         bench.answerByScript(script.formatted("[{\"type\":\"vzstart\"}]"));
         assertContains("--force", bench.refusal(edit));

@@ -399,7 +399,8 @@ class HandEditTest {
                 get*/status/current*) echo '%s';;
                 get*) exit 1;;
                 *) touch '%s'; exit 2;;
-                esac"""
+                esac\
+                """
                         .formatted(status, requests));
     }
 

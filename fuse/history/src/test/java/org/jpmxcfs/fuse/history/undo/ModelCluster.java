@@ -125,21 +125,18 @@ final class ModelCluster {
 
     /** Gives a uid to each guest that lacks one and differs from its file, as a save does. */
     void identifySaved(Map<String, String> files) {
-        guests.forEach(
-                (life, guest) -> {
-                    String saved = files.get(guest.path());
-                    if (guest.uid.isEmpty()
-                            && saved != null
-                            && !saved.equals(withVolumes(guest.text()))) {
-                        guest.uid =
-                                Optional.of(
-                                        "%20s"
-                                                .formatted(Integer.toOctalString(life))
-                                                .replace(' ', 'x')
-                                                .replace('0', 'a')
-                                                .replace('1', 'b'));
-                    }
-                });
+        guests.forEach((life, guest) -> {
+            String saved = files.get(guest.path());
+            if (guest.uid.isEmpty() && saved != null && !saved.equals(withVolumes(guest.text()))) {
+                guest.uid =
+                        Optional.of(
+                                "%20s"
+                                        .formatted(Integer.toOctalString(life))
+                                        .replace(' ', 'x')
+                                        .replace('0', 'a')
+                                        .replace('1', 'b'));
+            }
+        });
     }
 
     Optional<Guest> guest(int life) {
@@ -149,10 +146,8 @@ final class ModelCluster {
     /** The values of all settings of all guests, and of their snapshots. */
     Stream<String> values() {
         return guests.values().stream()
-                .flatMap(
-                        guest ->
-                                Stream.concat(
-                                        Stream.of(guest.chosen), guest.snapshots.values().stream()))
+                .flatMap(guest ->
+                        Stream.concat(Stream.of(guest.chosen), guest.snapshots.values().stream()))
                 .flatMap(settings -> settings.values().stream());
     }
 
@@ -181,14 +176,13 @@ final class ModelCluster {
 
     private String storageText(Random random) {
         StringBuilder text = new StringBuilder();
-        storages.forEach(
-                (name, kinds) -> {
-                    List<String> items = new ArrayList<>(kinds);
-                    Collections.shuffle(items, random);
-                    text.append(
-                            "dir: %s\n\tpath /%1$s\n\tcontent %s\n\n"
-                                    .formatted(name, String.join(",", items)));
-                });
+        storages.forEach((name, kinds) -> {
+            List<String> items = new ArrayList<>(kinds);
+            Collections.shuffle(items, random);
+            text.append(
+                    "dir: %s\n\tpath /%1$s\n\tcontent %s\n\n"
+                            .formatted(name, String.join(",", items)));
+        });
         return text.toString();
     }
 
@@ -217,25 +211,19 @@ final class ModelCluster {
     /** What was chosen, without nodes, snapshots and unused disks. */
     Map<Fact, String> facts() {
         Map<Fact, String> all = new HashMap<>();
-        guests.forEach(
-                (life, guest) -> {
-                    Map<String, String> own = new HashMap<>(guest.chosen);
-                    own.keySet().removeIf(name -> name.startsWith(UNUSED));
-                    guest.pool.ifPresent(pool -> own.put("pool", pool));
-                    guest.roles.forEach(role -> own.put(role, "granted"));
-                    if (!guest.rules.isEmpty()) {
-                        own.put("rules", guest.rules.toString());
-                    }
-                    own.forEach(
-                            (name, value) ->
-                                    all.put(
-                                            new Fact("life " + life, guest.id + " " + name),
-                                            value));
-                });
-        storages.forEach(
-                (name, kinds) ->
-                        kinds.forEach(
-                                kind -> all.put(new Fact(name, name + " " + kind), "allowed")));
+        guests.forEach((life, guest) -> {
+            Map<String, String> own = new HashMap<>(guest.chosen);
+            own.keySet().removeIf(name -> name.startsWith(UNUSED));
+            guest.pool.ifPresent(pool -> own.put("pool", pool));
+            guest.roles.forEach(role -> own.put(role, "granted"));
+            if (!guest.rules.isEmpty()) {
+                own.put("rules", guest.rules.toString());
+            }
+            own.forEach((name, value) ->
+                    all.put(new Fact("life " + life, guest.id + " " + name), value));
+        });
+        storages.forEach((name, kinds) ->
+                kinds.forEach(kind -> all.put(new Fact(name, name + " " + kind), "allowed")));
         return all;
     }
 

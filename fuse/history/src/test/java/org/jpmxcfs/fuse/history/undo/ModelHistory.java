@@ -64,28 +64,22 @@ final class ModelHistory {
     Map<Fact, String> factsWithout(List<Long> omitted) {
         ModelCluster replay = new ModelCluster();
         NavigableMap<Long, Step> undone = new TreeMap<>(Comparator.reverseOrder());
-        steps.forEach(
-                (number, step) -> {
-                    if (omitted.contains(number)) {
-                        step.operation.ifUndone().accept(replay);
-                        undone.put(number, new Step(step.operation, replay.facts(), step.after));
-                    } else {
-                        step.operation.effect().accept(replay);
-                    }
-                });
+        steps.forEach((number, step) -> {
+            if (omitted.contains(number)) {
+                step.operation.ifUndone().accept(replay);
+                undone.put(number, new Step(step.operation, replay.facts(), step.after));
+            } else {
+                step.operation.effect().accept(replay);
+            }
+        });
         Map<Fact, String> facts = replay.facts();
         Set<String> owners = facts.keySet().stream().map(Fact::owner).collect(toSet());
-        undone.forEach(
-                (number, step) ->
-                        Stream.concat(step.before.keySet().stream(), step.after.keySet().stream())
-                                .filter(fact -> owners.contains(fact.owner()) && step.changes(fact))
-                                .filter(fact -> isEditedBack(fact, number, omitted))
-                                .forEach(
-                                        fact ->
-                                                facts.compute(
-                                                        fact,
-                                                        (same, replayed) ->
-                                                                step.before.get(fact))));
+        undone.forEach((number, step) ->
+                Stream.concat(step.before.keySet().stream(), step.after.keySet().stream())
+                        .filter(fact -> owners.contains(fact.owner()) && step.changes(fact))
+                        .filter(fact -> isEditedBack(fact, number, omitted))
+                        .forEach(fact ->
+                                facts.compute(fact, (same, replayed) -> step.before.get(fact))));
         return facts;
     }
 

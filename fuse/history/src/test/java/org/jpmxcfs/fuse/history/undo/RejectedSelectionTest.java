@@ -49,7 +49,8 @@ class RejectedSelectionTest {
                 *old.iso*|*/cluster/backup*) echo '%s';;
                 *) echo "$2" >>'%s'; echo 'unknown option';;
                 esac
-                exit 2"""
+                exit 2\
+                """
                         .formatted(MISSING, requests));
     }
 

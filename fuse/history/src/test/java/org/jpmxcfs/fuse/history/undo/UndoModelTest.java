@@ -230,36 +230,34 @@ class UndoModelTest {
             String text, Pattern pattern, BinaryOperator<String> fact) {
         return pattern.matcher(text)
                 .results()
-                .flatMap(
-                        match ->
-                                Stream.of(match.group(2).split(","))
-                                        .map(item -> fact.apply(match.group(1), item)));
+                .flatMap(match ->
+                        Stream.of(match.group(2).split(","))
+                                .map(item -> fact.apply(match.group(1), item)));
     }
 
     /** A guest that stays keeps its node, its lock, its uid, its snapshots and its volumes. */
     private static void assertRestIsKept(
             Map<String, String> before, Map<String, String> after, String story) {
-        after.forEach(
-                (path, text) -> {
-                    GuestPath guest = GuestPath.parse(path);
-                    if (guest != null) {
-                        Optional<String> place =
-                                before.keySet().stream()
-                                        .filter(old -> old.endsWith("/" + guest.id() + ".conf"))
-                                        .findAny();
-                        assertEquals(place.orElse(path), path, story);
-                        assertEquals(
-                                before.getOrDefault(path, "").contains("lock:"),
-                                text.contains("lock:"),
-                                story);
-                        String old = before.getOrDefault(path, text);
-                        assertEquals(snapshotsIn(old), snapshotsIn(text), story);
-                        if (old.contains("uid=")) {
-                            assertEquals(uidIn(old), uidIn(text), story);
-                        }
-                        assertEquals(volumesIn(old), volumesIn(text), story);
-                    }
-                });
+        after.forEach((path, text) -> {
+            GuestPath guest = GuestPath.parse(path);
+            if (guest != null) {
+                Optional<String> place =
+                        before.keySet().stream()
+                                .filter(old -> old.endsWith("/" + guest.id() + ".conf"))
+                                .findAny();
+                assertEquals(place.orElse(path), path, story);
+                assertEquals(
+                        before.getOrDefault(path, "").contains("lock:"),
+                        text.contains("lock:"),
+                        story);
+                String old = before.getOrDefault(path, text);
+                assertEquals(snapshotsIn(old), snapshotsIn(text), story);
+                if (old.contains("uid=")) {
+                    assertEquals(uidIn(old), uidIn(text), story);
+                }
+                assertEquals(volumesIn(old), volumesIn(text), story);
+            }
+        });
     }
 
     private static List<String> uidIn(String text) {

@@ -103,19 +103,17 @@ class UndoTableTest {
         String page = Files.readString(Path.of("../../docs/undo.md"));
         ROW.matcher(page.substring(0, page.indexOf("## Later changes")))
                 .results()
-                .forEach(
-                        row -> {
-                            for (String event : row.group(1).split(", ", -1)) {
-                                treatments.put(event, row.group(2));
-                            }
-                        });
+                .forEach(row -> {
+                    for (String event : row.group(1).split(", ", -1)) {
+                        treatments.put(event, row.group(2));
+                    }
+                });
 
         assertEquals(new TreeSet<>(verdicts.keySet()), treatments.keySet());
-        verdicts.forEach(
-                (event, verdict) -> {
-                    assertEquals(treatments.get(event), words(verdict.treatment().name()), event);
-                    assertFalse(COMMAND.matcher(verdict.remedy()).find(), event + ": " + verdict);
-                });
+        verdicts.forEach((event, verdict) -> {
+            assertEquals(treatments.get(event), words(verdict.treatment().name()), event);
+            assertFalse(COMMAND.matcher(verdict.remedy()).find(), event + ": " + verdict);
+        });
     }
 
     /** By the names that the manual gives the events. */

@@ -133,9 +133,8 @@ class GuestLivesTest {
             ViewSchema.create(database);
             ChangeRecorder recorder = new ChangeRecorder(database, 1);
             recorder.recordBase(
-                    List.of(
-                            parser ->
-                                    List.of(step(PATH, "", WIKI), step(second, "", "cores: 1\n"))),
+                    List.of(parser ->
+                            List.of(step(PATH, "", WIKI), step(second, "", "cores: 1\n"))),
                     1);
             List<FileStep> steps =
                     List.of(

@@ -403,16 +403,11 @@ class HistoryViewTest {
             assertEquals(
                     List.of("cores bob@pve"),
                     view.blame(new Subject.OfGuest(view.guests().withId(103).get(0))).stream()
-                            .flatMap(
-                                    one ->
-                                            one
-                                                    .appliedBy()
-                                                    .map(
-                                                            head ->
-                                                                    one.setting()
-                                                                            + " "
-                                                                            + head.author())
-                                                    .stream())
+                            .flatMap(one ->
+                                    one
+                                            .appliedBy()
+                                            .map(head -> one.setting() + " " + head.author())
+                                            .stream())
                             .toList());
         }
     }
@@ -835,13 +830,12 @@ class HistoryViewTest {
 
     private static List<String> blame(HistoryView view, String word) throws IOException {
         return view.blame(view.guests().subject(word, word, OptionalLong.empty())).stream()
-                .map(
-                        one ->
-                                one.setting()
-                                        + "="
-                                        + one.value()
-                                        + " "
-                                        + one.setBy().map(HistoryViewTest::who).orElse("-"))
+                .map(one ->
+                        one.setting()
+                                + "="
+                                + one.value()
+                                + " "
+                                + one.setBy().map(HistoryViewTest::who).orElse("-"))
                 .toList();
     }
 }

@@ -286,13 +286,11 @@ class ViewKeeperTest {
             ChangeRecorder recorder = new ChangeRecorder(view, 1);
 
             recorder.recordBase(
-                    List.of(
-                            parser -> {
-                                FileStep.Version version = parser.parse(DB, poison);
-                                return List.of(
-                                        new FileStep(
-                                                DB, version, version, Optional.empty(), false, 0));
-                            }),
+                    List.of(parser -> {
+                        FileStep.Version version = parser.parse(DB, poison);
+                        return List.of(
+                                new FileStep(DB, version, version, Optional.empty(), false, 0));
+                    }),
                     1);
 
             assertEquals(1, recorder.countDefects());

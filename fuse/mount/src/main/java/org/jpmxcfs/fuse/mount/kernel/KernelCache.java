@@ -175,17 +175,16 @@ final class KernelCache implements TreeListener {
     List<PassedMount.Node> passedNodes() {
         List<PassedMount.Node> passed = new ArrayList<>();
         long[] copiedBytes = {0};
-        known.forEach(
-                node -> {
-                    RemovedNode left = node.isUncounted() ? node.removed : left(node);
-                    if (left != null && node.removed == null) {
-                        copiedBytes[0] += left.size();
-                        if (copiedBytes[0] > REMOVED_BYTES_MAX) {
-                            left.discard();
-                        }
-                    }
-                    passed.add(node.passed(left));
-                });
+        known.forEach(node -> {
+            RemovedNode left = node.isUncounted() ? node.removed : left(node);
+            if (left != null && node.removed == null) {
+                copiedBytes[0] += left.size();
+                if (copiedBytes[0] > REMOVED_BYTES_MAX) {
+                    left.discard();
+                }
+            }
+            passed.add(node.passed(left));
+        });
         return passed;
     }
 
@@ -208,15 +207,14 @@ final class KernelCache implements TreeListener {
     /** Takes over what the kernel knows from another process. */
     void restore(PassedMount last) {
         known.restore(last.nodes());
-        known.forEach(
-                node -> {
-                    if (names == NameCaching.NONE) {
-                        node.uncache(KnownNode.NAME); // or the next lookup would allow it
-                    }
-                    if (node.isAlias()) {
-                        note(node.inode);
-                    }
-                });
+        known.forEach(node -> {
+            if (names == NameCaching.NONE) {
+                node.uncache(KnownNode.NAME); // or the next lookup would allow it
+            }
+            if (node.isAlias()) {
+                note(node.inode);
+            }
+        });
     }
 
     /** Notes which nodes are not in the tree any more, though clients have them open. */

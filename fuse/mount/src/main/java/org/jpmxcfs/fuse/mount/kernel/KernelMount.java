@@ -147,10 +147,8 @@ public final class KernelMount implements Mount {
         // The others may be the numbers of changes that shared a write.
         return settings.sequencer()
                 .carriedOut(marks)
-                .thenApply(
-                        done ->
-                                Stream.concat(reached.stream(), done.stream())
-                                        .collect(Collectors.toSet()));
+                .thenApply(done ->
+                        Stream.concat(reached.stream(), done.stream()).collect(Collectors.toSet()));
     }
 
     /**

@@ -97,18 +97,17 @@ final class UnansweredChanges {
 
     /** Learns which of the {@link #undecided} marks are those of changes that were made. */
     void decide(Set<Long> marksMade) {
-        undecided.forEach(
-                (request, mark) -> {
-                    Integer slot = waiting.get(request);
-                    if (mark == MADE || marksMade.contains(mark)) {
-                        made.add(request);
-                        if (slot != null) {
-                            slots.putLong(slot + MARK, MADE);
-                        }
-                    } else {
-                        answered(request);
-                    }
-                });
+        undecided.forEach((request, mark) -> {
+            Integer slot = waiting.get(request);
+            if (mark == MADE || marksMade.contains(mark)) {
+                made.add(request);
+                if (slot != null) {
+                    slots.putLong(slot + MARK, MADE);
+                }
+            } else {
+                answered(request);
+            }
+        });
         undecided.clear();
     }
 

@@ -133,11 +133,8 @@ final class CachingKernel extends FuseDevice {
             inodes.clear();
             names.clear();
         }
-        dropped.forEach(
-                (node, inode) ->
-                        handle(
-                                FakeKernel.message(
-                                        Opcode.FORGET, 0, node, new long[] {inode.lookups})));
+        dropped.forEach((node, inode) ->
+                handle(FakeKernel.message(Opcode.FORGET, 0, node, new long[] {inode.lookups})));
     }
 
     // --- the cache ------------------------------------------------------------------------------

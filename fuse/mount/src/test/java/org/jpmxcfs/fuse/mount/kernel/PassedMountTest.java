@@ -43,7 +43,8 @@ class PassedMountTest {
             {"id":7,"inode":7,"nameKey":0,"lookups":2,"opens":1,\
             "name":{"directory":1,"name":"f\u00fc"},\
             "left":{"inode":7,"isDirectory":false,"mtime":99,"content":"eA=="}}],\
-            "answers":["YQ=="]}""";
+            "answers":["YQ=="]}\
+            """;
 
     @Test
     void shouldKeepItsForm() throws IOException {

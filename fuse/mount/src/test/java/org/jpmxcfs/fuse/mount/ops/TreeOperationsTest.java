@@ -183,12 +183,11 @@ class TreeOperationsTest {
     @Test
     void shouldAppendAfterChangesThatThisNodeLackedIfTheLeaderIsOlder() {
         // given: a leader that orders the request as it is, after that of another node
-        order.decisions.add(
-                append -> {
-                    Mutation other = new Mutation.Write(FILE, 5, new byte[] {',', ' '});
-                    tree.apply(new Entry(tree.appliedIndex() + 1, 1, 2, 0, 5_000_000, other));
-                    return append;
-                });
+        order.decisions.add(append -> {
+            Mutation other = new Mutation.Write(FILE, 5, new byte[] {',', ' '});
+            tree.apply(new Entry(tree.appliedIndex() + 1, 1, 2, 0, 5_000_000, other));
+            return append;
+        });
 
         // when, then
         assertEquals(5, append("world"));

@@ -278,14 +278,13 @@ final class RequestMatching {
 
         private Assignment<Logged, Save> savesOfRequests(Set<Save> leftOut) {
             Map<Logged, List<Save>> choices = new LinkedHashMap<>();
-            possible.forEach(
-                    (save, lines) -> {
-                        for (Logged line : lines) {
-                            if (line.request.ending() != Ending.FAILED && !leftOut.contains(save)) {
-                                choices.computeIfAbsent(line, none -> new ArrayList<>()).add(save);
-                            }
-                        }
-                    });
+            possible.forEach((save, lines) -> {
+                for (Logged line : lines) {
+                    if (line.request.ending() != Ending.FAILED && !leftOut.contains(save)) {
+                        choices.computeIfAbsent(line, none -> new ArrayList<>()).add(save);
+                    }
+                }
+            });
             return new Assignment<>(choices);
         }
 

@@ -137,18 +137,17 @@ public final class RequestUsers implements AutoCloseable {
         boolean isNew = isCreation && tree.get().find(file) == null;
         long last = tree.get().appliedIndex();
         ApiPaths.of(file, isNew)
-                .map(
-                        subject ->
-                                new Step(
-                                        by,
-                                        file,
-                                        subject,
-                                        continues,
-                                        afterIndex + 1,
-                                        last,
-                                        seconds,
-                                        before,
-                                        changeMillis))
+                .map(subject ->
+                        new Step(
+                                by,
+                                file,
+                                subject,
+                                continues,
+                                afterIndex + 1,
+                                last,
+                                seconds,
+                                before,
+                                changeMillis))
                 .ifPresent(matching::add);
     }
 

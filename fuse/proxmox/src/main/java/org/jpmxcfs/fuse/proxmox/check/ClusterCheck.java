@@ -59,18 +59,16 @@ final class ClusterCheck {
         Map<String, Integer> counts = new TreeMap<>();
         files.guests().forEach(guest -> counts.merge(guest.path().node(), 1, Integer::sum));
         counts.remove(ownNode);
-        counts.forEach(
-                (node, count) ->
-                        faults.add(
-                                new ConfigFault(
-                                        FindingCode.GUESTS_OF_OTHER_NODE,
-                                        Printable.path(GuestPath.NODES + node),
-                                        "has %s, and this node, %s, is in no cluster: move the files into its directory"
-                                                .formatted(
-                                                        Plural.of(count, "guest"),
-                                                        Printable.name(ownNode)),
-                                        node,
-                                        ConfigFiles.node(node).or(CONF::equals))));
+        counts.forEach((node, count) ->
+                faults.add(
+                        new ConfigFault(
+                                FindingCode.GUESTS_OF_OTHER_NODE,
+                                Printable.path(GuestPath.NODES + node),
+                                "has %s, and this node, %s, is in no cluster: move the files into its directory"
+                                        .formatted(
+                                                Plural.of(count, "guest"), Printable.name(ownNode)),
+                                node,
+                                ConfigFiles.node(node).or(CONF::equals))));
     }
 
     private void checkVotes(List<ConfiguredCluster.Node> nodes) {

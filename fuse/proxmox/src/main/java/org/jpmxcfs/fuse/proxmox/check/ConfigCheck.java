@@ -75,10 +75,8 @@ public final class ConfigCheck {
                 && new ReferenceCheck(files)
                         .missing().stream()
                                 .map(References.Named::target)
-                                .noneMatch(
-                                        it ->
-                                                it == Reference.Target.USER
-                                                        || it == Reference.Target.ROLE);
+                                .noneMatch(it ->
+                                        it == Reference.Target.USER || it == Reference.Target.ROLE);
     }
 
     /**

@@ -164,12 +164,11 @@ final class ConfigFiles {
     List<ConfigFault> dropped() {
         SortedMap<String, List<ConfigFault>> byPath = new TreeMap<>();
         contents.keySet().forEach(path -> byPath.put(path, parsed(path).dropped()));
-        guests.forEach(
-                (path, guest) -> {
-                    if (!guest.dropped().isEmpty()) {
-                        byPath.put(path, guest.dropped());
-                    }
-                });
+        guests.forEach((path, guest) -> {
+            if (!guest.dropped().isEmpty()) {
+                byPath.put(path, guest.dropped());
+            }
+        });
         return byPath.values().stream().flatMap(List::stream).toList();
     }
 

@@ -27,12 +27,11 @@ final class FaultList {
     /** The faults in the order of their addition, then one for each rest. */
     List<ConfigFault> toList() {
         List<ConfigFault> all = new ArrayList<>(faults);
-        counts.forEach(
-                (group, count) -> {
-                    if (count > PER_FILE_MAX) {
-                        all.add(rest(group, count - PER_FILE_MAX));
-                    }
-                });
+        counts.forEach((group, count) -> {
+            if (count > PER_FILE_MAX) {
+                all.add(rest(group, count - PER_FILE_MAX));
+            }
+        });
         return List.copyOf(all);
     }
 

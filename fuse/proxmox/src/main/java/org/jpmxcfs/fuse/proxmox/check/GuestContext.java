@@ -134,10 +134,8 @@ record GuestContext(
     private static Set<String> movable(ConfigFiles files) {
         Set<String> groupsOfOne =
                 files.sections(GROUPS).stream()
-                        .filter(
-                                group ->
-                                        StorageTypes.isSet(group, "restricted")
-                                                && hasOneNode(group, files))
+                        .filter(group ->
+                                StorageTypes.isSet(group, "restricted") && hasOneNode(group, files))
                         .map(Section::id)
                         .collect(Collectors.toSet());
         Set<String> confined = new HashSet<>(); // such as vm:100

@@ -130,13 +130,12 @@ record GuestFacts(
 
     private static Set<String> hostDisks(Map<String, String> devices) {
         Set<String> disks = new HashSet<>();
-        devices.forEach(
-                (setting, value) ->
-                        Disk.hostPath(setting, value)
-                                .filter(it -> it.matches("/dev/disk/by-(id|uuid)/.+"))
-                                .filter(it -> !Disk.isUnused(setting))
-                                .filter(it -> !PropertyString.has(value, "shared", true))
-                                .ifPresent(disks::add));
+        devices.forEach((setting, value) ->
+                Disk.hostPath(setting, value)
+                        .filter(it -> it.matches("/dev/disk/by-(id|uuid)/.+"))
+                        .filter(it -> !Disk.isUnused(setting))
+                        .filter(it -> !PropertyString.has(value, "shared", true))
+                        .ifPresent(disks::add));
         return Set.copyOf(disks);
     }
 

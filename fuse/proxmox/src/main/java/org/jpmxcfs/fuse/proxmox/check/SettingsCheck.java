@@ -125,22 +125,17 @@ final class SettingsCheck {
     }
 
     private void addShared(String path, String words, Map<String, Set<String>> holders) {
-        holders.forEach(
-                (thing, names) -> {
-                    if (names.size() > 1) {
-                        String text = words.formatted(Printable.name(thing));
-                        String place = path + ", " + Printable.name(String.join(" and ", names));
-                        // It stays the same finding while some of the holders come and go.
-                        add(
-                                path,
-                                new ConfigFault(
-                                        FindingCode.CONFLICTING_SETTINGS,
-                                        place,
-                                        text,
-                                        text,
-                                        path::equals));
-                    }
-                });
+        holders.forEach((thing, names) -> {
+            if (names.size() > 1) {
+                String text = words.formatted(Printable.name(thing));
+                String place = path + ", " + Printable.name(String.join(" and ", names));
+                // It stays the same finding while some of the holders come and go.
+                add(
+                        path,
+                        new ConfigFault(
+                                FindingCode.CONFLICTING_SETTINGS, place, text, text, path::equals));
+            }
+        });
     }
 
     private void checkNodes(String path) {
@@ -232,11 +227,8 @@ final class SettingsCheck {
     private static List<String> tags(Section vnet, Set<String> overlays) {
         String zone = vnet.property("zone").orElse("");
         return vnet.values("tag").stream()
-                .map(
-                        tag ->
-                                overlays.contains(zone)
-                                        ? "VXLAN id " + tag
-                                        : "tag " + tag + " of " + zone)
+                .map(tag ->
+                        overlays.contains(zone) ? "VXLAN id " + tag : "tag " + tag + " of " + zone)
                 .toList();
     }
 

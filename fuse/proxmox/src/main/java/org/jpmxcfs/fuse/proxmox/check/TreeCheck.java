@@ -84,12 +84,11 @@ public final class TreeCheck {
                 check.update(path, Optional.empty());
             }
         }
-        present.forEach(
-                (path, file) -> {
-                    if (areAllNew || !file.equals(checked.get(path))) {
-                        check.update(path, content(tree, path, file));
-                    }
-                });
+        present.forEach((path, file) -> {
+            if (areAllNew || !file.equals(checked.get(path))) {
+                check.update(path, content(tree, path, file));
+            }
+        });
         checked = present;
     }
 

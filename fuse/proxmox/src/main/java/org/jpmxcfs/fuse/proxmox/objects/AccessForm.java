@@ -120,11 +120,9 @@ final class AccessForm implements FileForm {
                     role -> settings.put(StoredItems.decode(role), StoredItems.decode(terms)));
             return users.stream()
                     .filter(user -> !roles.isEmpty())
-                    .map(
-                            user ->
-                                    new ObjectKey(
-                                            ObjectKind.PERMISSION,
-                                            path + " " + StoredItems.decode(user)))
+                    .map(user ->
+                            new ObjectKey(
+                                    ObjectKind.PERMISSION, path + " " + StoredItems.decode(user)))
                     .map(key -> ObjectFile.normalized(key, settings))
                     .toList();
         }
@@ -289,11 +287,10 @@ final class AccessForm implements FileForm {
 
     private static int placeOf(List<String> lines, ObjectKey key) {
         return IntStream.range(0, lines.size())
-                .filter(
-                        i ->
-                                UserFile.entryIn(lines.get(i))
-                                        .map(AccessForm::keyOf)
-                                        .equals(Optional.of(key)))
+                .filter(i ->
+                        UserFile.entryIn(lines.get(i))
+                                .map(AccessForm::keyOf)
+                                .equals(Optional.of(key)))
                 .findFirst()
                 .orElseThrow(() -> FileForm.cannotHold(key));
     }

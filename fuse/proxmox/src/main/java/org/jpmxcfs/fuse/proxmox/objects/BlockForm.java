@@ -81,13 +81,9 @@ abstract class BlockForm implements FileForm {
                 settings.put(setting.name(), setting.value());
             }
         }
-        continued.forEach(
-                (object, values) ->
-                        values.forEach(
-                                (name, parts) ->
-                                        parsed.objects
-                                                .get(object)
-                                                .put(name, ValueForm.LINES.join(parts))));
+        continued.forEach((object, values) ->
+                values.forEach((name, parts) ->
+                        parsed.objects.get(object).put(name, ValueForm.LINES.join(parts))));
         return parsed;
     }
 

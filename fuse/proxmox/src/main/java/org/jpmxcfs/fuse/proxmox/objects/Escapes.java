@@ -29,11 +29,10 @@ public final class Escapes {
     public static String decode(String bytes) {
         return Names.toText(
                 ESCAPE.matcher(bytes)
-                        .replaceAll(
-                                escape -> {
-                                    char one = (char) HexFormat.fromHexDigits(escape.group(1));
-                                    return Matcher.quoteReplacement(String.valueOf(one));
-                                }));
+                        .replaceAll(escape -> {
+                            char one = (char) HexFormat.fromHexDigits(escape.group(1));
+                            return Matcher.quoteReplacement(String.valueOf(one));
+                        }));
     }
 
     public static String encode(String text) {

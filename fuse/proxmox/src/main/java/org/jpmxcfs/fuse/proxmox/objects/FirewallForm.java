@@ -40,13 +40,12 @@ final class FirewallForm extends BlockForm {
     @Override
     Optional<ConfigObject> readHeader(String line) {
         return FirewallLine.headerIn(line.strip())
-                .map(
-                        header -> {
-                            String comment = Names.toText(FirewallLine.of(line).comment());
-                            return new ConfigObject(
-                                    firewall.withSection(Names.toText(header.section())),
-                                    comment.isEmpty() ? Map.of() : Map.of(COMMENT, comment));
-                        });
+                .map(header -> {
+                    String comment = Names.toText(FirewallLine.of(line).comment());
+                    return new ConfigObject(
+                            firewall.withSection(Names.toText(header.section())),
+                            comment.isEmpty() ? Map.of() : Map.of(COMMENT, comment));
+                });
     }
 
     @Override

@@ -45,11 +45,10 @@ public final class GuestValues {
         }
         return PropertyString.fields(value).stream()
                 .filter(option -> !(device.get().isDisk() && option.name().equals("size")))
-                .map(
-                        it ->
-                                (device.get().row().isDefaultKey(it.name()) ? "" : it.name())
-                                        + "="
-                                        + it.value())
+                .map(it ->
+                        (device.get().row().isDefaultKey(it.name()) ? "" : it.name())
+                                + "="
+                                + it.value())
                 .collect(Collectors.toSet());
     }
 }

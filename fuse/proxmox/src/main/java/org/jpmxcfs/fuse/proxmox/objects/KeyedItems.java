@@ -107,13 +107,12 @@ public record KeyedItems(ObjectKind kind, String setting) {
             }
         }
         KnownSettings.coupledOptions()
-                .forEach(
-                        (name, key) -> {
-                            String option = options.remove(name);
-                            if (option != null) {
-                                options.merge(key, option, (one, other) -> one + "," + other);
-                            }
-                        });
+                .forEach((name, key) -> {
+                    String option = options.remove(name);
+                    if (option != null) {
+                        options.merge(key, option, (one, other) -> one + "," + other);
+                    }
+                });
         return Optional.of(options);
     }
 

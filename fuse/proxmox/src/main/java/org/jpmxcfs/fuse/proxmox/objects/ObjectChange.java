@@ -50,12 +50,11 @@ public record ObjectChange(ObjectKey key, Effect effect, List<SettingChange> set
             Map<ObjectKey, ConfigObject> before, Map<ObjectKey, ConfigObject> after) {
         List<ObjectChange> changes = new ArrayList<>();
         after.forEach((key, next) -> addIfDifferent(key, before.get(key), next, changes));
-        before.forEach(
-                (key, old) -> {
-                    if (!after.containsKey(key)) {
-                        addIfDifferent(key, old, null, changes);
-                    }
-                });
+        before.forEach((key, old) -> {
+            if (!after.containsKey(key)) {
+                addIfDifferent(key, old, null, changes);
+            }
+        });
         return changes;
     }
 

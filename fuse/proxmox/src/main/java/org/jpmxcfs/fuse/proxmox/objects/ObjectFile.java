@@ -41,12 +41,11 @@ public final class ObjectFile {
         FileForm.ParsedLines parsed =
                 text.isPresent() ? form.read(lines()) : new FileForm.ParsedLines();
         objects = parsed.normalized;
-        parsed.objects.forEach(
-                (key, settings) -> {
-                    if (!settings.isEmpty() || !key.isImplicit()) {
-                        objects.put(key, normalized(key, settings));
-                    }
-                });
+        parsed.objects.forEach((key, settings) -> {
+            if (!settings.isEmpty() || !key.isImplicit()) {
+                objects.put(key, normalized(key, settings));
+            }
+        });
         otherLines = parsed.otherLines;
         isOnlyLines = parsed.isOnlyLines || parsed.isTooLarge;
     }

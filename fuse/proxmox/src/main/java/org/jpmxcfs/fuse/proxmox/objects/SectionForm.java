@@ -52,13 +52,12 @@ final class SectionForm extends BlockForm {
     Optional<ConfigObject> readHeader(String line) {
         int start = line.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0;
         return SectionFile.headerIn(path, line.substring(start))
-                .map(
-                        header ->
-                                new ConfigObject(
-                                        new ObjectKey(kind, prefix + Names.toText(header.value())),
-                                        header.name().isEmpty()
-                                                ? Map.of()
-                                                : Map.of(ConfigObject.TYPE, header.name())));
+                .map(header ->
+                        new ConfigObject(
+                                new ObjectKey(kind, prefix + Names.toText(header.value())),
+                                header.name().isEmpty()
+                                        ? Map.of()
+                                        : Map.of(ConfigObject.TYPE, header.name())));
     }
 
     @Override

@@ -104,10 +104,9 @@ final class EncodedText {
 
     static String urlDecoded(String encoded) {
         return PERCENT.matcher(encoded)
-                .replaceAll(
-                        code ->
-                                Matcher.quoteReplacement(
-                                        Character.toString(Integer.parseInt(code.group(1), 16))));
+                .replaceAll(code ->
+                        Matcher.quoteReplacement(
+                                Character.toString(Integer.parseInt(code.group(1), 16))));
     }
 
     boolean isIn(String content) {

@@ -317,12 +317,9 @@ public final class RedactionSearch {
                 holders,
                 redaction,
                 replaced.stream()
-                        .map(
-                                c ->
-                                        new Version(
-                                                AtomicWrites.targetOf(c.path),
-                                                c.lastIndex,
-                                                c.firstMillis))
+                        .map(c ->
+                                new Version(
+                                        AtomicWrites.targetOf(c.path), c.lastIndex, c.firstMillis))
                         .sorted(Comparator.comparingLong(Version::index))
                         .toList(),
                 texts.lines(),
@@ -355,12 +352,11 @@ public final class RedactionSearch {
         for (Content content : replaced) {
             written.add(content.firstMillis);
             content.writes.forEach(write -> written.add(write.timeMillis()));
-            content.authors.forEach(
-                    (by, millis) -> {
-                        if (withAllRequests || TextSearch.isCutOff(by.apiRequest())) {
-                            texts.selectRequest(by, millis);
-                        }
-                    });
+            content.authors.forEach((by, millis) -> {
+                if (withAllRequests || TextSearch.isCutOff(by.apiRequest())) {
+                    texts.selectRequest(by, millis);
+                }
+            });
         }
         texts.select(millis -> !sought.areLines || TextSearch.isNear(millis, written));
         if (!sought.areLines && !texts.texts().isEmpty()) {

@@ -42,13 +42,12 @@ final class TextPlaces {
             add(file, offset, text.length(), /* isUrlEncoded= */ false);
         } else {
             forms.urlEncodedIn(content)
-                    .ifPresent(
-                            part ->
-                                    add(
-                                            file,
-                                            part.start(),
-                                            part.group().length(),
-                                            /* isUrlEncoded= */ true));
+                    .ifPresent(part ->
+                            add(
+                                    file,
+                                    part.start(),
+                                    part.group().length(),
+                                    /* isUrlEncoded= */ true));
         }
     }
 

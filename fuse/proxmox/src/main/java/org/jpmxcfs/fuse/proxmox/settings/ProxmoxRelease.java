@@ -31,10 +31,9 @@ public record ProxmoxRelease(int major, int minor) {
     static Optional<String> hint(Path module) {
         return read(module)
                 .filter(installed -> installed.isNewerThan(NEWEST_KNOWN))
-                .map(
-                        installed ->
-                                "Proxmox VE %s is newer than %s, the newest that this jpmxcfs knows: new settings are kept, but not checked"
-                                        .formatted(installed, NEWEST_KNOWN));
+                .map(installed ->
+                        "Proxmox VE %s is newer than %s, the newest that this jpmxcfs knows: new settings are kept, but not checked"
+                                .formatted(installed, NEWEST_KNOWN));
     }
 
     private static Optional<ProxmoxRelease> read(Path module) {

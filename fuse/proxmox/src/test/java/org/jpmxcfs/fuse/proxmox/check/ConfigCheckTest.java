@@ -292,12 +292,11 @@ class ConfigCheckTest {
                         "vcpus: 2\n\n[PENDING]\ncores: 2\n\n[old]\nvcpus: 9\n",
                         List.of());
 
-        findings.forEach(
-                (text, expected) ->
-                        assertEquals(
-                                expected,
-                                found(FindingCode.CONFLICTING_SETTINGS, Map.of(GUEST, text)),
-                                text));
+        findings.forEach((text, expected) ->
+                assertEquals(
+                        expected,
+                        found(FindingCode.CONFLICTING_SETTINGS, Map.of(GUEST, text)),
+                        text));
     }
 
     @Test

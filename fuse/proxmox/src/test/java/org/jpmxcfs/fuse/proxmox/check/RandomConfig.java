@@ -153,10 +153,8 @@ final class RandomConfig {
 
     private String expanded(String form) {
         return CHOICE.matcher(form)
-                .replaceAll(
-                        it ->
-                                Matcher.quoteReplacement(
-                                        pick(List.of(it.group(1).split("\\|", -1)))));
+                .replaceAll(it ->
+                        Matcher.quoteReplacement(pick(List.of(it.group(1).split("\\|", -1)))));
     }
 
     private String pick(List<String> choices) {

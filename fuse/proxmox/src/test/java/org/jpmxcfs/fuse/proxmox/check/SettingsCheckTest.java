@@ -118,11 +118,8 @@ class SettingsCheckTest {
     private static List<String> findings(Map<String, String> changes) {
         SortedMap<String, byte[]> files = new TreeMap<>();
         for (Map<String, String> texts : List.of(TREE, changes)) {
-            texts.forEach(
-                    (path, text) ->
-                            files.put(
-                                    path,
-                                    Names.toBytes(text.replace('|', '\n').replace('>', '\t'))));
+            texts.forEach((path, text) ->
+                    files.put(path, Names.toBytes(text.replace('|', '\n').replace('>', '\t'))));
         }
         return ConfigCheck.of(files, "a").stream()
                 .map(ConfigFault::finding)

@@ -90,15 +90,9 @@ public final class Cluster implements AutoCloseable {
             String address = "--address=" + first.host().address();
             String data = "--data-dir=" + first.daemon().data();
             first.host()
-                    .inside(
-                            () ->
-                                    InProcess.run(
-                                            "cluster",
-                                            "create",
-                                            "test",
-                                            "--node=node1",
-                                            address,
-                                            data))
+                    .inside(() ->
+                            InProcess.run(
+                                    "cluster", "create", "test", "--node=node1", address, data))
                     .requireSuccess();
             Daemon.makeClassArchive(data);
             first.start();

@@ -248,11 +248,10 @@ class ClusterFaultIT {
         Member follower = cluster.others(leader).get(0);
         Member third = cluster.others(leader).get(1);
         Prerequisites.require(follower.host().lose(0), "the package nftables");
-        load.meet(
-                () ->
-                        assertTrue(
-                                follower.host().ignore(leader.host())
-                                        && leader.host().ignore(follower.host())));
+        load.meet(() ->
+                assertTrue(
+                        follower.host().ignore(leader.host())
+                                && leader.host().ignore(follower.host())));
         // On a busy machine the third may be elected meanwhile, and then all have quorum.
         Until.holds(
                 "a node has no quorum, and Proxmox sees it as offline",
@@ -272,10 +271,8 @@ class ClusterFaultIT {
         return !isWritable
                 && membersOn(seeing)
                         .lines()
-                        .anyMatch(
-                                line ->
-                                        line.contains(cut.name())
-                                                && line.contains("\"online\": 0"));
+                        .anyMatch(line ->
+                                line.contains(cut.name()) && line.contains("\"online\": 0"));
     }
 
     private static String membersOn(Member member) throws IOException {
@@ -331,11 +328,8 @@ class ClusterFaultIT {
         patiently(() -> Files.writeString(leader.path(from + "/100.conf"), "lock: migrate\n"));
         Until.holds("all are online", () -> !membersOn(leader).contains("\"online\": 0"));
         FutureTask<Path> move =
-                new FutureTask<>(
-                        () ->
-                                Files.move(
-                                        leader.path(from + "/100.conf"),
-                                        leader.path(to + "/100.conf")));
+                new FutureTask<>(() ->
+                        Files.move(leader.path(from + "/100.conf"), leader.path(to + "/100.conf")));
 
         long stoppedNanos = System.nanoTime();
         Member.signal(target.daemon().process(), "STOP");

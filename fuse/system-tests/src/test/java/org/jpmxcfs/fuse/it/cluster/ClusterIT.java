@@ -102,18 +102,15 @@ class ClusterIT {
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
         List<Callable<Void>> appenders = new ArrayList<>();
         for (Member member : cluster.members()) {
-            appenders.add(
-                    () -> {
-                        for (int i = 0; i < 30; i++) {
-                            String line = member.name() + " line " + i;
-                            Files.writeString(
-                                    member.path("appended"),
-                                    line + "\n",
-                                    StandardOpenOption.APPEND);
-                            acknowledged.add(line);
-                        }
-                        return null;
-                    });
+            appenders.add(() -> {
+                for (int i = 0; i < 30; i++) {
+                    String line = member.name() + " line " + i;
+                    Files.writeString(
+                            member.path("appended"), line + "\n", StandardOpenOption.APPEND);
+                    acknowledged.add(line);
+                }
+                return null;
+            });
         }
 
         // when

@@ -93,11 +93,10 @@ public final class Lan implements AutoCloseable {
          */
         public <T> T inside(Callable<T> call) {
             FutureTask<T> task =
-                    new FutureTask<>(
-                            () -> {
-                                Network.enter(Path.of("/run/netns", namespace));
-                                return call.call();
-                            });
+                    new FutureTask<>(() -> {
+                        Network.enter(Path.of("/run/netns", namespace));
+                        return call.call();
+                    });
             new Thread(task, "on " + address()).start();
             try {
                 return task.get(CommandRun.LIMIT.toSeconds(), TimeUnit.SECONDS);

@@ -121,12 +121,11 @@ public final class Load implements AutoCloseable {
 
     /** Lets something happen while all programs write without a pause. */
     void meet(Fault fault) throws Exception {
-        pace.hurryThrough(
-                () -> {
-                    awaitProgress(cluster.members());
-                    awaitChanges(CHANGES_BEFORE_A_FAULT);
-                    fault.happen();
-                });
+        pace.hurryThrough(() -> {
+            awaitProgress(cluster.members());
+            awaitChanges(CHANGES_BEFORE_A_FAULT);
+            fault.happen();
+        });
     }
 
     /**
@@ -136,14 +135,13 @@ public final class Load implements AutoCloseable {
      */
     long gapAfter(Fault fault) throws Exception {
         AtomicLong beginNanos = new AtomicLong();
-        meet(
-                () -> {
-                    beginNanos.set(System.nanoTime());
-                    fault.happen();
-                    firstEndNanos.set(NONE_YET);
-                    watchedSinceNanos = System.nanoTime();
-                    Until.holds("an acknowledged change", () -> firstEndNanos.get() != NONE_YET);
-                });
+        meet(() -> {
+            beginNanos.set(System.nanoTime());
+            fault.happen();
+            firstEndNanos.set(NONE_YET);
+            watchedSinceNanos = System.nanoTime();
+            Until.holds("an acknowledged change", () -> firstEndNanos.get() != NONE_YET);
+        });
         return firstEndNanos.get() - beginNanos.get();
     }
 

@@ -98,10 +98,8 @@ class MemberDiskIT {
                     "it is offline",
                     () -> {
                         disk.fill("ballast" + System.nanoTime());
-                        patiently(
-                                () ->
-                                        LargeSaves.replace(
-                                                LargeSaves.to(healthy.path("large")), 2 << 20));
+                        patiently(() ->
+                                LargeSaves.replace(LargeSaves.to(healthy.path("large")), 2 << 20));
                         return isOneOffline();
                     });
 

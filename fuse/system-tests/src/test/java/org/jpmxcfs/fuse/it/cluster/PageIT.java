@@ -113,12 +113,11 @@ class PageIT {
     @Test
     void shouldShowWhoChangedAGuestAndWhat() throws IOException {
         // given
-        patiently(
-                () -> {
-                    for (String directory : List.of("qemu-server", "lxc")) {
-                        Files.createDirectories(cluster.member(1).path("nodes/node1/" + directory));
-                    }
-                });
+        patiently(() -> {
+            for (String directory : List.of("qemu-server", "lxc")) {
+                Files.createDirectories(cluster.member(1).path("nodes/node1/" + directory));
+            }
+        });
         writeOnAll("nodes/node1/lxc/201.conf", "hostname: dns\nmemory: 512\n");
         String guest = "name: web\ncores: %d\nmemory: %d\nscsi0: local:vm-100-disk-0,size=32G\n";
         writeOnAll(

@@ -70,12 +70,11 @@ public final class Recording implements AutoCloseable {
 
     /** Lets something happen in the middle of many calls, and the programs work on for a while. */
     public void meet(Fault fault) throws Exception {
-        pace.hurryThrough(
-                () -> {
-                    awaitCalls();
-                    fault.happen();
-                    awaitCalls();
-                });
+        pace.hurryThrough(() -> {
+            awaitCalls();
+            fault.happen();
+            awaitCalls();
+        });
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PHASE_MILLIS));
     }
 

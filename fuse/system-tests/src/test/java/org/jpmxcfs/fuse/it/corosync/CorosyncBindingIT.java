@@ -198,11 +198,10 @@ class CorosyncBindingIT {
         // when
         lan.configure((int) first.version() + 1);
         lan.host(1)
-                .inside(
-                        () -> {
-                            corosync.reloadConfiguration();
-                            return null;
-                        });
+                .inside(() -> {
+                    corosync.reloadConfiguration();
+                    return null;
+                });
 
         // then
         List<ClusterMap.Member> members =
@@ -237,15 +236,10 @@ class CorosyncBindingIT {
         // when
         CorosyncCallException refused =
                 lan.host(spare)
-                        .inside(
-                                () ->
-                                        assertThrows(
-                                                CorosyncCallException.class,
-                                                () ->
-                                                        new CpgGroup(
-                                                                corosync,
-                                                                GROUP,
-                                                                new GroupRecorder())));
+                        .inside(() ->
+                                assertThrows(
+                                        CorosyncCallException.class,
+                                        () -> new CpgGroup(corosync, GROUP, new GroupRecorder())));
 
         // then
         assertEquals(1, refused.getMessage().lines().count());

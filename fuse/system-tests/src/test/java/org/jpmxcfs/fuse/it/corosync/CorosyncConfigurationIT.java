@@ -252,12 +252,8 @@ class CorosyncConfigurationIT {
     private static void change(CorosyncNode node, String text) {
         Path fresh = node.path("corosync.conf.new");
         patiently(() -> Files.writeString(fresh, text));
-        patiently(
-                () ->
-                        Files.move(
-                                fresh,
-                                node.path("corosync.conf"),
-                                StandardCopyOption.REPLACE_EXISTING));
+        patiently(() ->
+                Files.move(fresh, node.path("corosync.conf"), StandardCopyOption.REPLACE_EXISTING));
     }
 
     private static void awaitVersion(int wanted) {
@@ -277,14 +273,13 @@ class CorosyncConfigurationIT {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
             Thread thread =
-                    new Thread(
-                            () -> {
-                                long sum = 0;
-                                while (!isOver.get()) {
-                                    sum += System.nanoTime();
-                                }
-                                assertTrue(sum != 0);
-                            });
+                    new Thread(() -> {
+                        long sum = 0;
+                        while (!isOver.get()) {
+                            sum += System.nanoTime();
+                        }
+                        assertTrue(sum != 0);
+                    });
             thread.start();
             threads.add(thread);
         }

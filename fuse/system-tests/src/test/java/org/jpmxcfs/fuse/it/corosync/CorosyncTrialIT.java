@@ -64,10 +64,8 @@ class CorosyncTrialIT {
             cluster.awaitEqual("before the trial");
             begin((CorosyncNode) cluster.nodes().get(0), "--for=30s");
             patiently(() -> Files.writeString(peer.path("storage.cfg"), "new"));
-            patiently(
-                    () ->
-                            Files.writeString(
-                                    cluster.nodes().get(1).path("firewall/cluster.fw"), "new"));
+            patiently(() ->
+                    Files.writeString(cluster.nodes().get(1).path("firewall/cluster.fw"), "new"));
 
             // when
             cluster.nodes().get(0).kill();

@@ -177,16 +177,15 @@ class MixedClusterIT {
         List<IOException> errors = new ArrayList<>();
         int[] lines = new int[1];
         Thread client =
-                new Thread(
-                        () -> {
-                            while (!isOver.get() && errors.isEmpty()) {
-                                try {
-                                    Files.writeString(file, "line " + ++lines[0] + "\n");
-                                } catch (IOException e) {
-                                    errors.add(e);
-                                }
-                            }
-                        });
+                new Thread(() -> {
+                    while (!isOver.get() && errors.isEmpty()) {
+                        try {
+                            Files.writeString(file, "line " + ++lines[0] + "\n");
+                        } catch (IOException e) {
+                            errors.add(e);
+                        }
+                    }
+                });
         client.start();
         try (ConstantReaders readers =
                 ConstantReaders.start(

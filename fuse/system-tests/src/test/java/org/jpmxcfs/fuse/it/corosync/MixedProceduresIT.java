@@ -196,10 +196,9 @@ class MixedProceduresIT {
             assertTrue(
                     switched.out()
                             .lines()
-                            .anyMatch(
-                                    line ->
-                                            line.startsWith(peer.name() + " ")
-                                                    && line.contains(" no answer")),
+                            .anyMatch(line ->
+                                    line.startsWith(peer.name() + " ")
+                                            && line.contains(" no answer")),
                     switched::toString);
         }
         assertEquals(1, invited.status(), invited::toString);

@@ -214,12 +214,11 @@ final class Pvecm {
     /** {@code pvecm delnode}, on a member that stays. */
     void deleteNode(String name) throws IOException {
         assertTrue(host.isWritable(), "no quorum");
-        lockConfiguration(
-                () -> {
-                    Configuration old = configuration();
-                    host.run("corosync-cfgtool", "-k", "" + old.idOf(name)); // it may be off
-                    replaceConfiguration(old.without(name));
-                });
+        lockConfiguration(() -> {
+            Configuration old = configuration();
+            host.run("corosync-cfgtool", "-k", "" + old.idOf(name)); // it may be off
+            replaceConfiguration(old.without(name));
+        });
     }
 
     /** The steps of Proxmox's manual by which a host leaves its cluster and serves alone. */
@@ -275,14 +274,12 @@ final class Pvecm {
     /** The part of {@code pvecm add} that a member of the cluster does. */
     private void addNode(ProxmoxHost added) throws IOException {
         assertTrue(host.isWritable(), "no quorum");
-        lockConfiguration(
-                () -> {
-                    for (String directory : List.of("lxc", "qemu-server", "openvz", "priv")) {
-                        Files.createDirectories(
-                                host.pve("nodes/" + added.name() + "/" + directory));
-                    }
-                    replaceConfiguration(configuration().with(added, 1));
-                });
+        lockConfiguration(() -> {
+            for (String directory : List.of("lxc", "qemu-server", "openvz", "priv")) {
+                Files.createDirectories(host.pve("nodes/" + added.name() + "/" + directory));
+            }
+            replaceConfiguration(configuration().with(added, 1));
+        });
     }
 
     private Configuration configuration() throws IOException {

@@ -319,11 +319,10 @@ class SwitchoverIT {
         }
         try {
             FutureTask<Void> decision =
-                    new FutureTask<>(
-                            () -> {
-                                switchover.decide(answers, 0);
-                                return null;
-                            });
+                    new FutureTask<>(() -> {
+                        switchover.decide(answers, 0);
+                        return null;
+                    });
             // It ends when it has given its lock back, which takes an engine that works.
             DaemonThreads.create("decision", decision).start();
             Until.holds("all begin with it", () -> allUse(OWN_ENGINE));

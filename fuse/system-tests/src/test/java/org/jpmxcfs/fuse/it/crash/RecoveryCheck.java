@@ -124,19 +124,16 @@ final class RecoveryCheck {
         Map<String, String> files = filesOf(machine.served(node, ""));
         machine.recorder()
                 .promisedFiles()
-                .forEach(
-                        (path, content) ->
-                                assertEquals(content, files.get(path), path + " on " + node));
+                .forEach((path, content) ->
+                        assertEquals(content, files.get(path), path + " on " + node));
         files.keySet().removeAll(machine.interruptibleFiles());
         files.keySet().removeIf(TEMPORARY.asMatchPredicate());
         Map<String, String> comparable = new TreeMap<>();
-        files.forEach(
-                (path, content) -> {
-                    boolean isRandom = RANDOM.matcher(path).matches();
-                    comparable.put(
-                            isRandom ? CrashState.withoutNumbers(path) : path,
-                            isRandom ? "" : content);
-                });
+        files.forEach((path, content) -> {
+            boolean isRandom = RANDOM.matcher(path).matches();
+            comparable.put(
+                    isRandom ? CrashState.withoutNumbers(path) : path, isRandom ? "" : content);
+        });
         return new Served(machine.status(node).order().mode(), comparable);
     }
 

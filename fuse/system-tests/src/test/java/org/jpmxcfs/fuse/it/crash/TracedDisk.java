@@ -152,12 +152,11 @@ final class TracedDisk {
 
     private SortedMap<String, Inode> list(List<String> directories) throws IOException {
         SortedMap<String, Inode> names = DiskImage.list(root, directories);
-        names.replaceAll(
-                (name, found) ->
-                        new Inode(
-                                formerInodes.getOrDefault(found.number(), found.number()),
-                                found.isDirectory(),
-                                found.mode()));
+        names.replaceAll((name, found) ->
+                new Inode(
+                        formerInodes.getOrDefault(found.number(), found.number()),
+                        found.isDirectory(),
+                        found.mode()));
         return names;
     }
 

@@ -47,11 +47,10 @@ public final class Linearizability {
         history.stream()
                 .filter(call -> call.answer() != Answer.FORBIDDEN)
                 .sorted(Comparator.comparingLong(Call::beginNanos))
-                .forEach(
-                        call -> {
-                            String part = root(call.action().paths().get(0), joined);
-                            parts.computeIfAbsent(part, x -> new ArrayList<>()).add(call);
-                        });
+                .forEach(call -> {
+                    String part = root(call.action().paths().get(0), joined);
+                    parts.computeIfAbsent(part, x -> new ArrayList<>()).add(call);
+                });
         return parts.values();
     }
 

@@ -109,11 +109,10 @@ final class Footprint {
     private static List<String> paths(String arguments) {
         return PATH.matcher(arguments)
                 .results()
-                .map(
-                        path ->
-                                path.group(1) == null
-                                        ? path.group(2)
-                                        : Path.of(path.group(1)).resolve(path.group(2)).toString())
+                .map(path ->
+                        path.group(1) == null
+                                ? path.group(2)
+                                : Path.of(path.group(1)).resolve(path.group(2)).toString())
                 .toList();
     }
 

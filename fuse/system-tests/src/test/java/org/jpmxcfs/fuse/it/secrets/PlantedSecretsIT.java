@@ -471,10 +471,9 @@ class PlantedSecretsIT {
     private static Stream<CommandLine> commandsBelow(CommandLine parent) {
         return parent.getSubcommands().values().stream()
                 .flatMap(command -> Stream.concat(Stream.of(command), commandsBelow(command)))
-                .filter(
-                        command ->
-                                command.getSubcommands().isEmpty()
-                                        || command.getCommandSpec().findOption("--json") != null);
+                .filter(command ->
+                        command.getSubcommands().isEmpty()
+                                || command.getCommandSpec().findOption("--json") != null);
     }
 
     private static CommandLine commandOf(CommandLine program, String line) {
@@ -515,11 +514,8 @@ class PlantedSecretsIT {
             return "status %d\n%s\n%s"
                     .formatted(
                             response.statusCode(),
-                            lines.takeWhile(
-                                            line ->
-                                                    !isEndless
-                                                            || !line.contains(
-                                                                    PlantedSecrets.LAST_FILE))
+                            lines.takeWhile(line ->
+                                            !isEndless || !line.contains(PlantedSecrets.LAST_FILE))
                                     .collect(Collectors.joining("\n")),
                             response.headers().map());
         }

@@ -105,16 +105,15 @@ final class CoherenceClients {
     private void start(Task task) {
         Random own = new Random(random.nextLong());
         Thread thread =
-                new Thread(
-                        () -> {
-                            while (!board.isEnded()) {
-                                try {
-                                    task.run(own);
-                                } catch (IOException e) {
-                                    counts.add("lost", e.toString());
-                                }
-                            }
-                        });
+                new Thread(() -> {
+                    while (!board.isEnded()) {
+                        try {
+                            task.run(own);
+                        } catch (IOException e) {
+                            counts.add("lost", e.toString());
+                        }
+                    }
+                });
         thread.start();
         threads.add(thread);
     }

@@ -286,7 +286,8 @@ class KernelCacheIT {
                     for my $lock ("priv/lock/a", "priv/lock/$ARGV[0]") {
                         mkdir $lock and rmdir $lock and print "granted\\n";
                     }
-                }' $j""";
+                }' $j\
+                """;
 
         // when
         client("mkdir -p priv/lock");
@@ -308,7 +309,8 @@ class KernelCacheIT {
                 until (-e "dir/end") {
                     mkdir "priv/lock/a" and rmdir "priv/lock/a" and $taken++ == 0 and print "taken\\n";
                 }
-                print "ended\\n"'""";
+                print "ended\\n"'\
+                """;
         Process taker = startClient(takeUntilTheEnd);
         assertEquals("taken", taker.inputReader().readLine());
         Process holder =

@@ -58,14 +58,13 @@ final class Messenger {
     private boolean isChangeDone(boolean isLock) throws IOException {
         Path lock = mount.resolve("priv/lock/share-" + share);
         try {
-            MountEditor.answered(
-                    () -> {
-                        if (isLock) {
-                            Files.createDirectory(lock);
-                        } else {
-                            Files.write(mount.resolve("told-" + share), new byte[1]);
-                        }
-                    });
+            MountEditor.answered(() -> {
+                if (isLock) {
+                    Files.createDirectory(lock);
+                } else {
+                    Files.write(mount.resolve("told-" + share), new byte[1]);
+                }
+            });
             return true;
         } catch (AccessDeniedException | InterruptedIOException notKnownToBeDone) {
             return false;

@@ -28,34 +28,28 @@ class MountEditor implements Editor {
 
     @Override
     public void overwrite(String path, byte[] text) throws IOException {
-        answered(
-                () -> {
-                    try (FileChannel channel =
-                            FileChannel.open(mount.resolve(path), StandardOpenOption.WRITE)) {
-                        channel.write(ByteBuffer.wrap(text), 0);
-                    }
-                });
+        answered(() -> {
+            try (FileChannel channel =
+                    FileChannel.open(mount.resolve(path), StandardOpenOption.WRITE)) {
+                channel.write(ByteBuffer.wrap(text), 0);
+            }
+        });
     }
 
     @Override
     public void replace(String path, byte[] text) throws IOException {
         Path target = mount.resolve(path);
         Path fresh = target.resolveSibling("fresh-" + target.getFileName());
-        answered(
-                () -> {
-                    Files.write(fresh, text);
-                    Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
-                });
+        answered(() -> {
+            Files.write(fresh, text);
+            Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+        });
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        answered(
-                () ->
-                        Files.move(
-                                mount.resolve(from),
-                                mount.resolve(to),
-                                StandardCopyOption.ATOMIC_MOVE));
+        answered(() ->
+                Files.move(mount.resolve(from), mount.resolve(to), StandardCopyOption.ATOMIC_MOVE));
     }
 
     /** Makes a change and throws the exceptions that {@link Editor} describes. */

@@ -116,7 +116,8 @@ class TakeOverIT {
                 """
                 perl -e 'until (-e "../enough") {
                     open(F, ">", "dir/new") && close(F) && rename("dir/new", "dir/file") or die $!;
-                } print "served\\n"'""");
+                } print "served\\n"'\
+                """);
 
         // when
         for (int i = 0; i < HANDOVERS; i++) {
@@ -150,14 +151,13 @@ class TakeOverIT {
         assertEquals("", ask("cd dir"));
 
         // when
-        served.handOver(
-                () -> {
-                    tell("echo two >>file; mkdir ../priv; echo line >&4; cat file");
-                    served.setComputed("another\n");
-                    change(new Mutation.Create(Location.of("new")));
-                    change(new Mutation.Rename(Location.of("new"), Location.of("dir/replaced")));
-                    change(new Mutation.Create(Location.of("missing")));
-                });
+        served.handOver(() -> {
+            tell("echo two >>file; mkdir ../priv; echo line >&4; cat file");
+            served.setComputed("another\n");
+            change(new Mutation.Create(Location.of("new")));
+            change(new Mutation.Rename(Location.of("new"), Location.of("dir/replaced")));
+            change(new Mutation.Create(Location.of("missing")));
+        });
 
         // then
         assertEquals("one|two|", hear());
@@ -299,12 +299,11 @@ class TakeOverIT {
         long[] inodes = {served.tree().find("file").inode()};
 
         // when
-        served.kill(
-                () -> {
-                    change(new Transfer.Begun(Transfer.Source.NODE, 2, 20, "synchronisation"));
-                    change(new Transfer.Dropped(inodes));
-                    change(new Transfer.Committed(RemovedContent.ofSize(32)));
-                });
+        served.kill(() -> {
+            change(new Transfer.Begun(Transfer.Source.NODE, 2, 20, "synchronisation"));
+            change(new Transfer.Dropped(inodes));
+            change(new Transfer.Committed(RemovedContent.ofSize(32)));
+        });
 
         // then
         assertEquals("old|", ask("cat <&3"));
@@ -329,11 +328,10 @@ class TakeOverIT {
         ask("echo new >t; mv t dir/replaced; cat missing dir/file; cd dir; ls");
 
         // when
-        served.kill(
-                () -> {
-                    tell("echo two >>file; echo line >&4; cat file");
-                    change(new Mutation.Create(Location.of("missing")));
-                });
+        served.kill(() -> {
+            tell("echo two >>file; echo line >&4; cat file");
+            change(new Mutation.Create(Location.of("missing")));
+        });
 
         // then
         assertEquals("one|two|", hear());
@@ -378,12 +376,11 @@ class TakeOverIT {
         ask("exec 6<dir/alias 7<dir/alias; stat dir/again");
 
         // when
-        served.kill(
-                () -> {
-                    change(new Mutation.Delete(Location.of("dir/meanwhile")));
-                    change(new Mutation.Rename(Location.of("dir/again"), Location.of("dir/new")));
-                    change(new Mutation.Write(Location.of("dir/alias"), 0, "MOVED".getBytes()));
-                });
+        served.kill(() -> {
+            change(new Mutation.Delete(Location.of("dir/meanwhile")));
+            change(new Mutation.Rename(Location.of("dir/again"), Location.of("dir/new")));
+            change(new Mutation.Write(Location.of("dir/alias"), 0, "MOVED".getBytes()));
+        });
 
         // then
         assertEquals("before|meanwhile|MOVED|MOVED|", ask("cat <&3; cat <&4; cat <&5; cat <&6"));

@@ -106,13 +106,11 @@ public final class ClusterCommand extends CommandGroup {
         List<String> addresses = listen.requireAddressesOf(nodeName);
         List<String> further = addresses.subList(1, addresses.size());
         Member self = new Member(FIRST_ID, nodeName, addresses.get(0), listen.port(), true);
-        dataDir.locked(
-                data -> {
-                    requireNoMember(data);
-                    NewCluster.ofStoppedNode(
-                            data, self, further, listenOn, false, name, err()::println);
-                    NodeNameOption.store(data, nodeName);
-                });
+        dataDir.locked(data -> {
+            requireNoMember(data);
+            NewCluster.ofStoppedNode(data, self, further, listenOn, false, name, err()::println);
+            NodeNameOption.store(data, nodeName);
+        });
         json.text()
                 .println(
                         "%s is now the first member of cluster %s: address %s, port %d"

@@ -105,11 +105,10 @@ final class ClusterDemoCommand extends PrintingCommand {
         }
         Flock lock =
                 Flock.tryTakePrivate(demo.runDir().resolve("command.lock"))
-                        .orElseThrow(
-                                () ->
-                                        new UserException(
-                                                demo.path()
-                                                        + ": another 'cluster demo' command is running; wait until that command has ended"));
+                        .orElseThrow(() ->
+                                new UserException(
+                                        demo.path()
+                                                + ": another 'cluster demo' command is running; wait until that command has ended"));
         try {
             if (shouldStop) {
                 cluster.stop();
@@ -232,11 +231,10 @@ final class ClusterDemoCommand extends PrintingCommand {
         }
         boolean hasWeb = statuses.stream().anyMatch(status -> status.web() != null);
         out.print(suggestions(demo, leader, hasWeb, program()));
-        link.ifPresent(
-                url ->
-                        out.printf(
-                                "Watch the nodes in the web UI. This link works once, within %d minutes:%n  %s%n",
-                                OpenSecrets.CODE_VALID.toMinutes(), url));
+        link.ifPresent(url ->
+                out.printf(
+                        "Watch the nodes in the web UI. This link works once, within %d minutes:%n  %s%n",
+                        OpenSecrets.CODE_VALID.toMinutes(), url));
     }
 
     /** Commands to try. They never kill the node that serves the web UI. */
@@ -246,22 +244,22 @@ final class ClusterDemoCommand extends PrintingCommand {
         List<String> others =
                 DemoDirectory.NODES.stream().filter(node -> !node.equals(first)).toList();
         return """
-                Three nodes are running in %1$s, and %6$s is the leader. Try:
-                  # Write on one node, and read on another.
-                  echo one > %1$s/%2$s/hello
-                  cat %1$s/%4$s/hello
-                  # Kill %7$s. The other two nodes still accept writes.
-                  kill -9 $(cat %1$s/%2$s.pid)
-                  echo two > %1$s/%4$s/hello
-                  %5$s cluster status --mount=%1$s/%4$s
-                  # Kill a second node. Without quorum, a write fails after up to 10 s.
-                  kill -9 $(cat %1$s/%3$s.pid)
-                  echo three > %1$s/%4$s/refused
-                  # Restart the killed nodes, which catch up. Then stop all nodes.
-                  %5$s cluster demo %1$s
-                  cat %1$s/%2$s/hello
-                  %5$s cluster demo %1$s --stop
-                """
+        Three nodes are running in %1$s, and %6$s is the leader. Try:
+          # Write on one node, and read on another.
+          echo one > %1$s/%2$s/hello
+          cat %1$s/%4$s/hello
+          # Kill %7$s. The other two nodes still accept writes.
+          kill -9 $(cat %1$s/%2$s.pid)
+          echo two > %1$s/%4$s/hello
+          %5$s cluster status --mount=%1$s/%4$s
+          # Kill a second node. Without quorum, a write fails after up to 10 s.
+          kill -9 $(cat %1$s/%3$s.pid)
+          echo three > %1$s/%4$s/refused
+          # Restart the killed nodes, which catch up. Then stop all nodes.
+          %5$s cluster demo %1$s
+          cat %1$s/%2$s/hello
+          %5$s cluster demo %1$s --stop
+        """
                 .formatted(
                         ShellWord.of(demo.path()),
                         first,

@@ -251,10 +251,9 @@ final class ClusterJoinCommand extends PrintingCommand {
             printSome(
                     guests.stream()
                             .filter(guest -> taken.contains(guest.id()) && !guest.disks().isEmpty())
-                            .map(
-                                    guest ->
-                                            "%s: with another id, these disks keep the old number: %s"
-                                                    .formatted(guest.label(), guest.disksText())));
+                            .map(guest ->
+                                    "%s: with another id, these disks keep the old number: %s"
+                                            .formatted(guest.label(), guest.disksText())));
             throw new UserException(
                     "%s (or --replace, to join without this node's guests)"
                             .formatted(

@@ -227,11 +227,8 @@ final class DemoCluster {
         return ProcessHandle.allProcesses()
                 .filter(DaemonUser.CURRENT::runs)
                 .filter(process -> isStartedFor(node, process))
-                .filter(
-                        process ->
-                                process.parent()
-                                        .filter(parent -> isStartedFor(node, parent))
-                                        .isEmpty())
+                .filter(process ->
+                        process.parent().filter(parent -> isStartedFor(node, parent)).isEmpty())
                 .findFirst();
     }
 
@@ -253,15 +250,14 @@ final class DemoCluster {
                         WAIT_MAX,
                         () -> statusOf(node).filter(now -> hasVoters(now, count)),
                         Optional::isPresent);
-        return status.orElseThrow(
-                () ->
-                        new UserException(
-                                "%s is not connected to all nodes after %d s; see %s, and stop the demo with '%s --stop'"
-                                        .formatted(
-                                                node,
-                                                WAIT_MAX.toSeconds(),
-                                                demo.log(node),
-                                                demo.startCommand())));
+        return status.orElseThrow(() ->
+                new UserException(
+                        "%s is not connected to all nodes after %d s; see %s, and stop the demo with '%s --stop'"
+                                .formatted(
+                                        node,
+                                        WAIT_MAX.toSeconds(),
+                                        demo.log(node),
+                                        demo.startCommand())));
     }
 
     private static boolean hasVoters(NodeStatus status, int count) {
@@ -269,10 +265,8 @@ final class DemoCluster {
                 && status.order().cluster() instanceof RaftStatus raft
                 && DemoDirectory.NODES.stream().anyMatch(node -> node.equals(raft.leader()))
                 && status.order().members().stream()
-                                .filter(
-                                        member ->
-                                                member.online()
-                                                        && Boolean.TRUE.equals(member.voter()))
+                                .filter(member ->
+                                        member.online() && Boolean.TRUE.equals(member.voter()))
                                 .count()
                         >= count;
     }

@@ -123,11 +123,10 @@ public record ChangeListing(
                     patch.linesOf(file).stream().map(terminal::diffLine).forEach(out::println);
                     out.println();
                 };
-        history.readPast(
-                past -> {
-                    ChangeContents.forEach(past.timeline(), found, ProgressListener.NONE, print);
-                    return found;
-                });
+        history.readPast(past -> {
+            ChangeContents.forEach(past.timeline(), found, ProgressListener.NONE, print);
+            return found;
+        });
         // A state transfer without files has no heading.
         printGaps(
                 Stream.concat(untold.stream(), toTell.values().stream())
@@ -180,35 +179,34 @@ public record ChangeListing(
         RemovedVersions removed = history.removedVersions();
         ChangeOutput output = new ChangeOutput(out, form, warnings);
         AtomicLong printed = new AtomicLong();
-        return history.readSteps(
-                steps -> {
-                    progress.clear();
-                    NodeNames nodes = steps.nodes();
-                    Predicate<PathChange> print =
-                            step -> {
-                                Optional<String> removal =
-                                        removed.in(step.place(), step.firstIndex(), step.index())
-                                                .map(HistoryOutput::removal);
-                                output.add(step, nodes, removal.orElse(""));
-                                // The output is closed by "| head".
-                                return printed.incrementAndGet() % FLUSH_EVERY_STEPS != 0
-                                        || !out.checkError();
-                            };
-                    StepListing listing =
-                            new StepListing(
-                                    steps,
-                                    subject.path(),
-                                    filter,
-                                    step -> subject.mayHave(step.index()),
-                                    isBySteps);
-                    if (count.isEmpty()) {
-                        listing.forEach(print);
-                    } else {
-                        printAll(listing.newest(count.getAsInt()), print);
-                    }
-                    output.print();
-                    return printed.get() > 0;
-                });
+        return history.readSteps(steps -> {
+            progress.clear();
+            NodeNames nodes = steps.nodes();
+            Predicate<PathChange> print =
+                    step -> {
+                        Optional<String> removal =
+                                removed.in(step.place(), step.firstIndex(), step.index())
+                                        .map(HistoryOutput::removal);
+                        output.add(step, nodes, removal.orElse(""));
+                        // The output is closed by "| head".
+                        return printed.incrementAndGet() % FLUSH_EVERY_STEPS != 0
+                                || !out.checkError();
+                    };
+            StepListing listing =
+                    new StepListing(
+                            steps,
+                            subject.path(),
+                            filter,
+                            step -> subject.mayHave(step.index()),
+                            isBySteps);
+            if (count.isEmpty()) {
+                listing.forEach(print);
+            } else {
+                printAll(listing.newest(count.getAsInt()), print);
+            }
+            output.print();
+            return printed.get() > 0;
+        });
     }
 
     private static <T> void printAll(List<T> items, Predicate<T> print) {

@@ -174,20 +174,19 @@ public final class NodeCommand extends CommandGroup {
         Obstacle.requireAccepted(plan.obstacles(), accepted.risks);
         options.confirm(plan.node() + " will share nothing with the other nodes.");
         // After a failure the node serves alone or as before, or is removed and read-only.
-        services.startAfter(
-                () -> {
-                    // A daemon that is no service is refused below, so it must stay a member.
-                    if (mountPoint.isPresent() && services.areManaged()) {
-                        MemberRemoval removal = LiveMount.at(mountPoint.get()).memberRemoval();
-                        if (removal.canRemoveSelf()) {
-                            services.stop(ServiceUnit.HA); // it needs quorum to close its watchdog
-                            separation.removeMember(plan.node(), removal, accepted.risks);
-                        }
-                    }
-                    services.stop();
-                    services.stop(TreeServices.COROSYNC);
-                    separation.run(plan.node(), accepted.risks);
-                });
+        services.startAfter(() -> {
+            // A daemon that is no service is refused below, so it must stay a member.
+            if (mountPoint.isPresent() && services.areManaged()) {
+                MemberRemoval removal = LiveMount.at(mountPoint.get()).memberRemoval();
+                if (removal.canRemoveSelf()) {
+                    services.stop(ServiceUnit.HA); // it needs quorum to close its watchdog
+                    separation.removeMember(plan.node(), removal, accepted.risks);
+                }
+            }
+            services.stop();
+            services.stop(TreeServices.COROSYNC);
+            separation.run(plan.node(), accepted.risks);
+        });
         if (!services.areManaged()) {
             err().println("start it with " + DaemonCommands.of(data).start());
         }

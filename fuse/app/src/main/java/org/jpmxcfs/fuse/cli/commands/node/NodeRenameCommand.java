@@ -149,32 +149,30 @@ final class NodeRenameCommand extends PrintingCommand {
             Optional<SharedFiles> shared)
             throws IOException {
         boolean isOwnEngine = NodeState.isMember(data);
-        services.startAfter(
-                () -> {
-                    services.stop(ServiceUnit.HA);
-                    if (shared.isPresent()) {
-                        rename.changeSharedTree(shared.get());
-                    }
-                    if (shared.isPresent() && !isOwnEngine) {
-                        // This node makes all load corosync.conf, so it must not stop before.
-                        awaitName(
-                                data,
-                                "Corosync has not loaded it: see 'journalctl -u corosync', then run this again");
-                    }
-                    services.stop();
-                    if (shared.isEmpty()) {
-                        rename.changeStoppedTree();
-                    }
-                    if (NodeNameOption.storedIn(data).isPresent()) {
-                        NodeNameOption.store(data, to);
-                    }
-                    rename.changeMachine();
-                    // With --node, a node has another name than its machine.
-                    if (options.root().equals(Path.of("/"))
-                            && NodeNameOption.ofHost().equals(from)) {
-                        HostName.set(to);
-                    }
-                });
+        services.startAfter(() -> {
+            services.stop(ServiceUnit.HA);
+            if (shared.isPresent()) {
+                rename.changeSharedTree(shared.get());
+            }
+            if (shared.isPresent() && !isOwnEngine) {
+                // This node makes all load corosync.conf, so it must not stop before.
+                awaitName(
+                        data,
+                        "Corosync has not loaded it: see 'journalctl -u corosync', then run this again");
+            }
+            services.stop();
+            if (shared.isEmpty()) {
+                rename.changeStoppedTree();
+            }
+            if (NodeNameOption.storedIn(data).isPresent()) {
+                NodeNameOption.store(data, to);
+            }
+            rename.changeMachine();
+            // With --node, a node has another name than its machine.
+            if (options.root().equals(Path.of("/")) && NodeNameOption.ofHost().equals(from)) {
+                HostName.set(to);
+            }
+        });
         services.restartNamed();
         if (services.areManaged() && isOwnEngine) {
             awaitName(data, "the cluster has not taken it: see 'jpmxcfs cluster status'");

@@ -67,10 +67,9 @@ public final class NodeSwitch implements AutoCloseable {
         }
         Files.createDirectories(LOCK.getParent());
         return Flock.tryTakePrivate(LOCK)
-                .orElseThrow(
-                        () ->
-                                new UserException(
-                                        "another command is installing or uninstalling a service of jpmxcfs; wait for it"));
+                .orElseThrow(() ->
+                        new UserException(
+                                "another command is installing or uninstalling a service of jpmxcfs; wait for it"));
     }
 
     @Override

@@ -52,12 +52,11 @@ public record SwitchPlan(Optional<Handover> handover, List<Step> steps, List<Str
     /** The steps in words, in their order. */
     public List<String> texts() {
         List<String> texts = new ArrayList<>();
-        handover.ifPresent(
-                one -> {
-                    one.ha.stop().forEach(step -> texts.add(step.text));
-                    one.steps.forEach(step -> texts.add(step.text));
-                    one.ha.units().forEach(unit -> texts.add("start " + unit));
-                });
+        handover.ifPresent(one -> {
+            one.ha.stop().forEach(step -> texts.add(step.text));
+            one.steps.forEach(step -> texts.add(step.text));
+            one.ha.units().forEach(unit -> texts.add("start " + unit));
+        });
         steps.forEach(step -> texts.add(step.text));
         return texts;
     }

@@ -90,17 +90,13 @@ public record UnitOptions(List<String> options) {
     /** Says so if other options lower a limit of the history. */
     Optional<String> loweringBy(UnitOptions next) {
         return history()
-                .flatMap(
-                        former ->
-                                next.history()
-                                        .map(limits -> limits.after(former))
-                                        .filter(limits -> limits.isBelow(former))
-                                        .map(
-                                                limits ->
-                                                        "--history is lowered from %s to %s: older changes are deleted within an hour of the next start"
-                                                                .formatted(
-                                                                        former.text(),
-                                                                        limits.text())));
+                .flatMap(former ->
+                        next.history()
+                                .map(limits -> limits.after(former))
+                                .filter(limits -> limits.isBelow(former))
+                                .map(limits ->
+                                        "--history is lowered from %s to %s: older changes are deleted within an hour of the next start"
+                                                .formatted(former.text(), limits.text())));
     }
 
     /** Empty if the value is malformed. */

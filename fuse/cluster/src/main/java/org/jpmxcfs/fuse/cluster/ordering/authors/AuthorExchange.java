@@ -229,10 +229,9 @@ public final class AuthorExchange implements AutoCloseable {
         List<AuthorStatus.Source> sources =
                 nodes.others().entrySet().stream()
                         .filter(node -> isWanted.test(node.getKey()))
-                        .map(
-                                node ->
-                                        new AuthorStatus.Source(
-                                                node.getValue(), ledger.stateOf(node.getKey())))
+                        .map(node ->
+                                new AuthorStatus.Source(
+                                        node.getValue(), ledger.stateOf(node.getKey())))
                         .toList();
         return sources.isEmpty() || store == null
                 ? Optional.empty()

@@ -209,23 +209,22 @@ public final class ClaimLedger {
         List<LateAuthor> found = new ArrayList<>();
         Map<Long, LateAuthor> requests = new LinkedHashMap<>(); // by their ends
         Map<Step, Claim> claimed = claimedSteps();
-        claimed.forEach(
-                (step, claim) -> {
-                    boolean isLogged = claim.requestEnd() != 0;
-                    Author by = isLogged ? claim.by().withoutApiUser() : claim.by();
-                    String client = isLogged ? "" : claim.client();
-                    if (!by.equals(step.claim.by()) || !client.isEmpty()) {
-                        step.claim = step.claim.madeBy(by, 0, client);
-                        append(found, step);
-                    }
-                    if (isLogged) {
-                        requests.merge(
-                                claim.requestEnd(),
-                                new LateAuthor(step.index, step.index, step.origin, claim.by())
-                                        .from(claim.client()),
-                                LateAuthor::through);
-                    }
-                });
+        claimed.forEach((step, claim) -> {
+            boolean isLogged = claim.requestEnd() != 0;
+            Author by = isLogged ? claim.by().withoutApiUser() : claim.by();
+            String client = isLogged ? "" : claim.client();
+            if (!by.equals(step.claim.by()) || !client.isEmpty()) {
+                step.claim = step.claim.madeBy(by, 0, client);
+                append(found, step);
+            }
+            if (isLogged) {
+                requests.merge(
+                        claim.requestEnd(),
+                        new LateAuthor(step.index, step.index, step.origin, claim.by())
+                                .from(claim.client()),
+                        LateAuthor::through);
+            }
+        });
         unnamed.removeIf(step -> claimed.containsKey(step) && isComplete(step, claimed.get(step)));
         found.addAll(requests.values());
         return found;

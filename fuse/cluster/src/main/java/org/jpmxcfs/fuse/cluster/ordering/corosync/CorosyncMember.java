@@ -223,13 +223,9 @@ public final class CorosyncMember extends ClusterOrdering {
         ConfiguredCluster cluster = engine.cluster;
         List<MemberList.Member> members =
                 cluster.nodes().stream()
-                        .map(
-                                node ->
-                                        new MemberList.Member(
-                                                node.name(),
-                                                node.id(),
-                                                online.contains(node.id()),
-                                                null))
+                        .map(node ->
+                                new MemberList.Member(
+                                        node.name(), node.id(), online.contains(node.id()), null))
                         .toList();
         return members.isEmpty()
                 ? Configured.NONE
@@ -372,10 +368,9 @@ public final class CorosyncMember extends ClusterOrdering {
                 .filter(member -> member.nodeId() == id && !member.isJoined())
                 .filter(member -> member.version() < version)
                 .findFirst()
-                .map(
-                        member ->
-                                "Corosync on that node had config_version %d and the cluster has %d: copy %s to that node, then start Corosync there"
-                                        .formatted(member.version(), version, hostConfig))
+                .map(member ->
+                        "Corosync on that node had config_version %d and the cluster has %d: copy %s to that node, then start Corosync there"
+                                .formatted(member.version(), version, hostConfig))
                 .orElse(null);
     }
 

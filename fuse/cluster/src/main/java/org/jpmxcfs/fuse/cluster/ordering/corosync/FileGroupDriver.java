@@ -289,11 +289,10 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
             } else {
                 tree.sparse.clear(); // no row can say that: the zeros are content from now on
                 link.drop();
-                processNext(
-                        group ->
-                                group.fail(
-                                        Mode.LEAVE,
-                                        "this node repeats the synchronisation automatically, to send another member the full content of a file that was extended by truncate"));
+                processNext(group ->
+                        group.fail(
+                                Mode.LEAVE,
+                                "this node repeats the synchronisation automatically, to send another member the full content of a file that was extended by truncate"));
             }
         }
 
@@ -368,17 +367,16 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
 
         @Override
         public void followed(Map<GroupMember, TreeIndex> trees) {
-            trees.forEach(
-                    (member, theirs) -> {
-                        long count = followed.overwrittenCount(member.nodeId(), theirs);
-                        groupStatus.overwritten(member.nodeId(), count);
-                        if (count > 0) {
-                            LOG.warn(
-                                    "node {} replaces its tree with the cluster's tree and loses {} changes that no other member has",
-                                    member.nodeText(),
-                                    count);
-                        }
-                    });
+            trees.forEach((member, theirs) -> {
+                long count = followed.overwrittenCount(member.nodeId(), theirs);
+                groupStatus.overwritten(member.nodeId(), count);
+                if (count > 0) {
+                    LOG.warn(
+                            "node {} replaces its tree with the cluster's tree and loses {} changes that no other member has",
+                            member.nodeText(),
+                            count);
+                }
+            });
         }
 
         @Override
@@ -400,11 +398,10 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
             } catch (RuntimeException e) {
                 processNext(handleFailure(e));
             }
-            overwrittenCount.ifPresent(
-                    count -> {
-                        groupStatus.tookOver(leader, rows.size(), dropped.size());
-                        groupStatus.overwritten(link.nodeId, count);
-                    });
+            overwrittenCount.ifPresent(count -> {
+                groupStatus.tookOver(leader, rows.size(), dropped.size());
+                groupStatus.overwritten(link.nodeId, count);
+            });
             boolean isDone = overwrittenCount.isPresent();
             processNext(group -> group.transferDone(isDone));
         }
@@ -412,11 +409,10 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
         @Override
         public void takeChecksum(long ticket) {
             Supplier<byte[]> checksum = tree.checksum();
-            digests.execute(
-                    () -> {
-                        byte[] taken = checksum.get();
-                        process(group -> group.checksumTaken(ticket, taken));
-                    });
+            digests.execute(() -> {
+                byte[] taken = checksum.get();
+                process(group -> group.checksumTaken(ticket, taken));
+            });
         }
 
         @Override

@@ -347,13 +347,12 @@ final class FollowedTree {
     private boolean hasForkedEarly(Collection<WireRow> rows, CommonAncestors.Fork fork) {
         return rows.stream()
                 .filter(row -> row.inode() != 0)
-                .anyMatch(
-                        row -> {
-                            long mine = tree.version(row.inode());
-                            long theirs = row.version();
-                            return (fork.isUnsure(theirs) && theirs != mine)
-                                    || (fork.isUnsure(mine) && theirs < mine);
-                        });
+                .anyMatch(row -> {
+                    long mine = tree.version(row.inode());
+                    long theirs = row.version();
+                    return (fork.isUnsure(theirs) && theirs != mine)
+                            || (fork.isUnsure(mine) && theirs < mine);
+                });
     }
 
     private static void warnOfOverwritten(int leader, List<String> overwritten) {

@@ -259,11 +259,10 @@ class GroupLink {
         @Override
         public void changed(
                 List<GroupMember> members, List<GroupMember> joined, List<GroupMember> left) {
-            inOrder(
-                    () -> {
-                        driver.membersChanged(members);
-                        driver.process(group -> group.changeMembers(members, joined));
-                    });
+            inOrder(() -> {
+                driver.membersChanged(members);
+                driver.process(group -> group.changeMembers(members, joined));
+            });
         }
 
         @Override
@@ -273,12 +272,11 @@ class GroupLink {
 
         @Override
         public void lost(String reason) {
-            inOrder(
-                    () -> {
-                        drop();
-                        driver.lost(reason);
-                        connectAfter(0);
-                    });
+            inOrder(() -> {
+                drop();
+                driver.lost(reason);
+                connectAfter(0);
+            });
         }
 
         /** Handles an event after the messages that were collected before it. */

@@ -143,14 +143,13 @@ final class GroupState {
     private static String text(OverwrittenChange loss) {
         String path = Names.toText(loss.path());
         return loss.changed()
-                .map(
-                        entry ->
-                                "%s (version %d by node %s, %s)"
-                                        .formatted(
-                                                path,
-                                                entry.version(),
-                                                Integer.toUnsignedString(entry.writer()),
-                                                Instant.ofEpochSecond(entry.mtime())))
+                .map(entry ->
+                        "%s (version %d by node %s, %s)"
+                                .formatted(
+                                        path,
+                                        entry.version(),
+                                        Integer.toUnsignedString(entry.writer()),
+                                        Instant.ofEpochSecond(entry.mtime())))
                 .orElse("the removal of " + path);
     }
 

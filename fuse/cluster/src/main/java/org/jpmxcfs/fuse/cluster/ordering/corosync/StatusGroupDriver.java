@@ -83,10 +83,8 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
     }
 
     void log(Mutation.LogMessage line) {
-        process(
-                group ->
-                        group.log(
-                                line.priority(), line.pid(), line.user(), line.tag(), line.text()));
+        process(group ->
+                group.log(line.priority(), line.pid(), line.user(), line.tag(), line.text()));
     }
 
     synchronized void configured(ConfiguredCluster now) {

@@ -467,15 +467,14 @@ public final class ClusterMember extends ClusterOrdering {
     @Override
     protected Configured configured() {
         return config.current()
-                .map(
-                        conf ->
-                                new Configured(
-                                        conf.clusterName(),
-                                        conf.configVersion(),
-                                        shownMembers()
-                                                .filter(member -> member.kind() == Kind.NODE)
-                                                .map(this::shown)
-                                                .toList()))
+                .map(conf ->
+                        new Configured(
+                                conf.clusterName(),
+                                conf.configVersion(),
+                                shownMembers()
+                                        .filter(member -> member.kind() == Kind.NODE)
+                                        .map(this::shown)
+                                        .toList()))
                 .orElse(Configured.NONE);
     }
 

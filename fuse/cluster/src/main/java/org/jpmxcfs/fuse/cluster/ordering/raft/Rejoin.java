@@ -101,11 +101,10 @@ final class Rejoin {
                     "cannot list the local changes that this node loses by rejoining the cluster: {}",
                     e.getMessage());
         }
-        paths.forEach(
-                path ->
-                        LOG.error(
-                                "this node's change to {} is lost, because the rest of the cluster does not have that change",
-                                path));
+        paths.forEach(path ->
+                LOG.error(
+                        "this node's change to {} is lost, because the rest of the cluster does not have that change",
+                        path));
     }
 
     /** Invalidates journal and state, and takes part as a node that has just joined. */

@@ -45,12 +45,11 @@ final class SecondProcesses {
     Optional<String> warning(IntPredicate isLinked) {
         return own.values().stream()
                 .findFirst()
-                .or(
-                        () ->
-                                reported.entrySet().stream()
-                                        .filter(report -> isLinked.test(report.getKey()))
-                                        .map(Map.Entry::getValue)
-                                        .findFirst());
+                .or(() ->
+                        reported.entrySet().stream()
+                                .filter(report -> isLinked.test(report.getKey()))
+                                .map(Map.Entry::getValue)
+                                .findFirst());
     }
 
     private static void set(Map<Integer, String> warnings, int id, String warning) {

@@ -30,12 +30,11 @@ public final class AuthorReportTarget implements FuzzTarget {
         }
         List<Claim> claims =
                 read.claims().stream()
-                        .map(
-                                one ->
-                                        one.madeBy(
-                                                one.by().workingFor(one.by().apiUser(), ""),
-                                                one.requestEnd(),
-                                                one.client()))
+                        .map(one ->
+                                one.madeBy(
+                                        one.by().workingFor(one.by().apiUser(), ""),
+                                        one.requestEnd(),
+                                        one.client()))
                         .toList();
         AuthorReport plain = new AuthorReport(read.isRunning(), read.version(), claims);
         assertEquals(plain, AuthorReport.decode(plain.encode()));

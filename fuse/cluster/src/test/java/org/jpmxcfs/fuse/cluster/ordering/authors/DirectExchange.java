@@ -15,12 +15,11 @@ public final class DirectExchange {
             throws MalformedException {
         if (ledgers.get(node).hasNews()) {
             AuthorReport report = AuthorReport.decode(ledgers.get(node).takeReport(true).encode());
-            ledgers.forEach(
-                    (id, ledger) -> {
-                        if (id != node) {
-                            ledger.receive(node, Optional.of(report));
-                        }
-                    });
+            ledgers.forEach((id, ledger) -> {
+                if (id != node) {
+                    ledger.receive(node, Optional.of(report));
+                }
+            });
         }
     }
 

@@ -32,12 +32,11 @@ class GroupDriverTest {
                 };
 
         // when
-        driver.process(
-                group -> {
-                    driver.process(noting("waiting"));
-                    driver.processNext(first);
-                    driver.processNext(noting("second"));
-                });
+        driver.process(group -> {
+            driver.process(noting("waiting"));
+            driver.processNext(first);
+            driver.processNext(noting("second"));
+        });
 
         // then
         assertEquals(List.of("first", "follow-up of first", "second", "waiting"), processed);

@@ -61,13 +61,12 @@ final class SimulatedGroup implements AutoCloseable {
         }
 
         void join() {
-            outbox.add(
-                    () -> {
-                        isListening = true;
-                        process(group -> group.join(self));
-                        members.add(this);
-                        announceMembers(List.of(self));
-                    });
+            outbox.add(() -> {
+                isListening = true;
+                process(group -> group.join(self));
+                members.add(this);
+                announceMembers(List.of(self));
+            });
         }
     }
 
@@ -169,11 +168,10 @@ final class SimulatedGroup implements AutoCloseable {
                     isListening = false;
                     leaveCount++;
                     inbox.clear();
-                    outbox.add(
-                            () -> {
-                                members.remove(OwnNode.this);
-                                announceMembers(List.of());
-                            });
+                    outbox.add(() -> {
+                        members.remove(OwnNode.this);
+                        announceMembers(List.of());
+                    });
                 }
             }
 

@@ -261,11 +261,10 @@ final class ActionPlanner {
                     "the earlier uid of %s is not restored, because %s has that uid"
                             .formatted(ObjectFile.keyOf(guest), ObjectFile.keyOf(owner)));
         }
-        actions.removeIf(
-                it ->
-                        it.kind() == Kind.REPLACE
-                                && it.refusal().isEmpty()
-                                && Versions.isSame(it.present(), it.wanted()));
+        actions.removeIf(it ->
+                it.kind() == Kind.REPLACE
+                        && it.refusal().isEmpty()
+                        && Versions.isSame(it.present(), it.wanted()));
     }
 
     private static Optional<String> uid(Optional<byte[]> content) {

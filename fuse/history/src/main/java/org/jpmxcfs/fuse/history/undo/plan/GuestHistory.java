@@ -40,15 +40,11 @@ public interface GuestHistory {
                         ChangeQuery.includingQuiet(new Subject.OfGuest(life.get()), since),
                         change ->
                                 changes.add(
-                                        change.narrowed(
-                                                file ->
-                                                        Optional.of(file)
-                                                                .filter(
-                                                                        it ->
-                                                                                it.isOfGuest()
-                                                                                        && it.isOf(
-                                                                                                life
-                                                                                                        .get())))));
+                                        change.narrowed(file ->
+                                                Optional.of(file)
+                                                        .filter(it ->
+                                                                it.isOfGuest()
+                                                                        && it.isOf(life.get())))));
         return Optional.of(changes);
     }
 

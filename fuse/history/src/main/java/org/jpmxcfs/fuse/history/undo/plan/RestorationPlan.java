@@ -189,11 +189,10 @@ public final class RestorationPlan {
                 .filter(step -> step.update.isEmpty())
                 .map(step -> ObjectFile.keyOf(GuestPath.parse(step.action.path)).toString())
                 .reduce((one, other) -> one + ", " + other)
-                .map(
-                        guests ->
-                                guests
-                                        + ": the configuration file is written directly, without Proxmox's API"
-                                        + way);
+                .map(guests ->
+                        guests
+                                + ": the configuration file is written directly, without Proxmox's API"
+                                + way);
     }
 
     /** Plans to restore a path as of a moment. If exact, files that were created since then go. */
@@ -312,10 +311,8 @@ public final class RestorationPlan {
         // The API registers a subnet with the IPAM, which the planned files do not show.
         boolean registersSubnets =
                 steps().stream()
-                        .anyMatch(
-                                it ->
-                                        it.update().isPresent()
-                                                && it.action().path.equals(Subnet.PATH));
+                        .anyMatch(it ->
+                                it.update().isPresent() && it.action().path.equals(Subnet.PATH));
         return ConfigCheck.addedBy(target.files(), changes).stream()
                 .filter(it -> !registersSubnets || it.code() != FindingCode.SUBNET_NOT_IN_IPAM)
                 .toList();
@@ -419,11 +416,10 @@ public final class RestorationPlan {
     public boolean keepsMembers() {
         return actions.stream()
                 .filter(it -> it.path.equals(CorosyncConf.PATH))
-                .allMatch(
-                        it ->
-                                !members(it.wanted()).isEmpty()
-                                        && memberNames(it.wanted()).equals(memberNames(it.present))
-                                        && separated(it.wanted()).equals(separated(it.present)));
+                .allMatch(it ->
+                        !members(it.wanted()).isEmpty()
+                                && memberNames(it.wanted()).equals(memberNames(it.present))
+                                && separated(it.wanted()).equals(separated(it.present)));
     }
 
     static List<String> memberNames(Optional<byte[]> conf) {

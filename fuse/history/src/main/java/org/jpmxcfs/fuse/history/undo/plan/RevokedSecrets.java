@@ -50,14 +50,11 @@ public final class RevokedSecrets {
         Map<String, String> present = action.present().flatMap(form::entries).orElse(Map.of());
         List<String> sentences = new ArrayList<>();
         past.get()
-                .forEach(
-                        (entry, value) -> {
-                            if (!value.equals(present.get(entry))) {
-                                sentences.add(
-                                        returning(
-                                                form.keyOf(entry).toString(), form.nounOf(entry)));
-                            }
-                        });
+                .forEach((entry, value) -> {
+                    if (!value.equals(present.get(entry))) {
+                        sentences.add(returning(form.keyOf(entry).toString(), form.nounOf(entry)));
+                    }
+                });
         return sentences.stream().distinct().toList();
     }
 

@@ -26,16 +26,11 @@ final class StepOrder {
         for (Action action : actions) {
             Optional<ApiUpdate> update =
                     target.api()
-                            .filter(
-                                    api ->
-                                            !action.kind().displacesGuest()
-                                                    && !direct.contains(action.path()))
-                            .flatMap(
-                                    api ->
-                                            ApiUpdate.of(
-                                                    action.path(),
-                                                    action.present(),
-                                                    action.wanted()));
+                            .filter(api ->
+                                    !action.kind().displacesGuest()
+                                            && !direct.contains(action.path()))
+                            .flatMap(api ->
+                                    ApiUpdate.of(action.path(), action.present(), action.wanted()));
             steps.add(new Step(action, update));
         }
         boolean mayNameGuests =

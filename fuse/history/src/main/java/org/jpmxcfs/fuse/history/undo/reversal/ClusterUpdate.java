@@ -160,12 +160,9 @@ final class ClusterUpdate implements ApiUpdate {
         return planned.isPresent()
                 && (difference.effect() != Effect.CHANGED
                         || difference.settings().stream()
-                                .anyMatch(
-                                        it ->
-                                                it.before().isPresent()
-                                                        || planned.get()
-                                                                .setting(it.name())
-                                                                .isPresent()));
+                                .anyMatch(it ->
+                                        it.before().isPresent()
+                                                || planned.get().setting(it.name()).isPresent()));
     }
 
     private static String nameOf(ObjectChange change) {
@@ -180,12 +177,11 @@ final class ClusterUpdate implements ApiUpdate {
     /** An edit of a job's guests deletes {@code all 0}, which means the same as no such line. */
     private static Map<ObjectKey, ConfigObject> comparable(ObjectFile file) {
         Map<ObjectKey, ConfigObject> objects = RequestPlanner.asInApi(file);
-        objects.replaceAll(
-                (key, object) -> {
-                    Map<String, String> settings = new LinkedHashMap<>(object.settings());
-                    settings.remove("all", "0");
-                    return new ConfigObject(key, settings);
-                });
+        objects.replaceAll((key, object) -> {
+            Map<String, String> settings = new LinkedHashMap<>(object.settings());
+            settings.remove("all", "0");
+            return new ConfigObject(key, settings);
+        });
         return objects;
     }
 }

@@ -67,10 +67,8 @@ public record EditOrigins(
     private static Stream<String> partsOf(ObjectChange change) {
         return GuestSettings.isOwnSection(change.key())
                 ? change.settings().stream()
-                        .flatMap(
-                                it ->
-                                        Stream.concat(
-                                                Stream.of(it.name()), GuestSettings.namesIn(it)))
+                        .flatMap(it ->
+                                Stream.concat(Stream.of(it.name()), GuestSettings.namesIn(it)))
                 : Stream.of(partOf(change.key().section()));
     }
 
@@ -82,11 +80,10 @@ public record EditOrigins(
     private static Optional<Instant> byHandSince(List<Change> changes) {
         List<ChangeHead> edits =
                 changes.stream()
-                        .filter(
-                                change ->
-                                        change.head().isEdit()
-                                                || !change.objects().stream()
-                                                        .allMatch(ChangedObject::isRoutine))
+                        .filter(change ->
+                                change.head().isEdit()
+                                        || !change.objects().stream()
+                                                .allMatch(ChangedObject::isRoutine))
                         .map(Change::head)
                         .toList();
         return edits.stream().allMatch(ChangeHead::isDirectEdit)

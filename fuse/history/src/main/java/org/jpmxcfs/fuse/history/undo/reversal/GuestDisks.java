@@ -77,10 +77,9 @@ final class GuestDisks {
         }
         return Disk.of(setting, value)
                 .map(Disk::volume)
-                .or(
-                        () ->
-                                value.filter(text -> !Disk.isCd(text))
-                                        .flatMap(text -> Disk.hostPath(setting, text)));
+                .or(() ->
+                        value.filter(text -> !Disk.isCd(text))
+                                .flatMap(text -> Disk.hostPath(setting, text)));
     }
 
     /** Whether a slot has one source before a change, and another one after it. */
@@ -215,13 +214,12 @@ final class GuestDisks {
             return false;
         }
         Optional<GuestPath> former = source.map(volumes.formerGuests()::get);
-        former.ifPresent(
-                other ->
-                        obstacles.add(
-                                new RefusedException(
-                                        "%s of %s appears to have been reassigned from guest %d"
-                                                .formatted(slot, key, other.id()),
-                                        "reassign it to that guest in Proxmox")));
+        former.ifPresent(other ->
+                obstacles.add(
+                        new RefusedException(
+                                "%s of %s appears to have been reassigned from guest %d"
+                                        .formatted(slot, key, other.id()),
+                                "reassign it to that guest in Proxmox")));
         return former.isEmpty();
     }
 
@@ -410,9 +408,8 @@ final class GuestDisks {
     private static Stream<String> slotsOf(Map<String, String> settings, String source) {
         return settings.keySet().stream()
                 .filter(slot -> !Disk.isUnused(slot))
-                .filter(
-                        slot ->
-                                sourceOf(slot, Optional.of(settings.get(slot)))
-                                        .equals(Optional.of(source)));
+                .filter(slot ->
+                        sourceOf(slot, Optional.of(settings.get(slot)))
+                                .equals(Optional.of(source)));
     }
 }

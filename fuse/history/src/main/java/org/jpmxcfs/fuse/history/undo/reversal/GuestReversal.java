@@ -307,10 +307,8 @@ public final class GuestReversal {
     /** Whether a snapshot that the guest had does not come back. */
     private boolean isLost(Optional<String> snapshot, GuestSettings before, GuestSettings planned) {
         return snapshot.map(name -> key.withSection(ObjectKey.SNAPSHOT + name))
-                .filter(
-                        it ->
-                                before.file().find(it).isPresent()
-                                        && planned.file().find(it).isEmpty())
+                .filter(it ->
+                        before.file().find(it).isPresent() && planned.file().find(it).isEmpty())
                 .isPresent();
     }
 

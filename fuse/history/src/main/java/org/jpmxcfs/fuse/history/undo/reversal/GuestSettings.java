@@ -187,12 +187,11 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     /** The volumes of the active disks and of the cloud-init drive. */
     public Stream<String> volumes() {
         return active().entrySet().stream()
-                .flatMap(
-                        it ->
-                                Disk.of(it.getKey(), Optional.of(it.getValue()))
-                                        .map(Disk::volume)
-                                        .or(() -> Disk.cloudInit(it.getKey(), it.getValue()))
-                                        .stream());
+                .flatMap(it ->
+                        Disk.of(it.getKey(), Optional.of(it.getValue()))
+                                .map(Disk::volume)
+                                .or(() -> Disk.cloudInit(it.getKey(), it.getValue()))
+                                .stream());
     }
 
     /** The storages of all volumes, also those of CDs and snapshots. */
@@ -218,11 +217,10 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
                         changesTo(later).stream(),
                         file.changesTo(later.file).stream().flatMap(it -> it.settings().stream()))
                 .filter(GuestDisks::isExchange)
-                .forEach(
-                        it ->
-                                exchanges.putIfAbsent(
-                                        GuestDisks.sourceOf(it.name(), it.after()).orElseThrow(),
-                                        GuestDisks.sourceOf(it.name(), it.before()).orElseThrow()));
+                .forEach(it ->
+                        exchanges.putIfAbsent(
+                                GuestDisks.sourceOf(it.name(), it.after()).orElseThrow(),
+                                GuestDisks.sourceOf(it.name(), it.before()).orElseThrow()));
         return exchanges;
     }
 

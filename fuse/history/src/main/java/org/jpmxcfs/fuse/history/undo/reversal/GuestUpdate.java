@@ -44,10 +44,9 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
     public static Optional<GuestUpdate> of(
             GuestPath guest, Optional<byte[]> present, Optional<byte[]> wanted) {
         return GuestSettings.read(guest, present)
-                .flatMap(
-                        from ->
-                                GuestSettings.read(guest, wanted)
-                                        .map(to -> new GuestUpdate(guest, from, to)));
+                .flatMap(from ->
+                        GuestSettings.read(guest, wanted)
+                                .map(to -> new GuestUpdate(guest, from, to)));
     }
 
     /** Whether the API has something to do. A damaged file is beyond what it can do. */
@@ -184,12 +183,11 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
     public boolean exchangesDisk() {
         return changes().stream()
                 .filter(change -> !change.after().equals(present.active(change.name())))
-                .filter(
-                        change ->
-                                !Disk.isUnused(change.name())
-                                        || Disk.of(change.name(), change.before())
-                                                .filter(wanted::names)
-                                                .isEmpty())
+                .filter(change ->
+                        !Disk.isUnused(change.name())
+                                || Disk.of(change.name(), change.before())
+                                        .filter(wanted::names)
+                                        .isEmpty())
                 .anyMatch(GuestDisks::isExchange);
     }
 
@@ -273,10 +271,9 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
         return isEmptied()
                 || changesParent()
                 || present.file().changesTo(wanted.file()).stream()
-                        .anyMatch(
-                                it ->
-                                        it.key().isSnapshot()
-                                                && it.effect() != ObjectChange.Effect.CHANGED);
+                        .anyMatch(it ->
+                                it.key().isSnapshot()
+                                        && it.effect() != ObjectChange.Effect.CHANGED);
     }
 
     private boolean changesParent() {
@@ -287,10 +284,8 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
     private List<String> droppedIn(GuestSettings read) {
         return wanted.all().keySet().stream()
                 .filter(name -> !Disk.isUnused(name) && !name.equals(GuestSettings.BOOT))
-                .filter(
-                        name ->
-                                read.get(name).isEmpty()
-                                        && present.get(name).equals(wanted.get(name)))
+                .filter(name ->
+                        read.get(name).isEmpty() && present.get(name).equals(wanted.get(name)))
                 .toList();
     }
 

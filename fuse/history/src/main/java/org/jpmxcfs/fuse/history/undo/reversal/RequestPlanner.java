@@ -312,11 +312,10 @@ public final class RequestPlanner {
         String path = (key.kind() == ObjectKind.POOL ? "/pool/" : "/access/groups/") + key.name();
         return ObjectChange.between(Map.of(), objects).stream()
                 .filter(it -> it.key().kind() == ObjectKind.PERMISSION)
-                .anyMatch(
-                        it ->
-                                DependentObjects.belongsTo(key, it)
-                                        || it.key().name().startsWith(path + " ")
-                                        || it.key().name().startsWith(path + "/")
-                                        || it.setting(key.name()).isPresent());
+                .anyMatch(it ->
+                        DependentObjects.belongsTo(key, it)
+                                || it.key().name().startsWith(path + " ")
+                                || it.key().name().startsWith(path + "/")
+                                || it.setting(key.name()).isPresent());
     }
 }

@@ -38,15 +38,14 @@ final class SequenceMerge {
         Map<String, Long> inPresent = counts(present);
         Map<String, List<String>> byItem = new HashMap<>();
         Edits undo = Edits.between(after, before);
-        undo.slots.forEach(
-                (slot, items) -> {
-                    String item = after.get(slot);
-                    if (!undo.unclear.contains(slot)
-                            && inAfter.get(item) == 1
-                            && inPresent.getOrDefault(item, 0L) == 1) {
-                        byItem.put(item, items);
-                    }
-                });
+        undo.slots.forEach((slot, items) -> {
+            String item = after.get(slot);
+            if (!undo.unclear.contains(slot)
+                    && inAfter.get(item) == 1
+                    && inPresent.getOrDefault(item, 0L) == 1) {
+                byItem.put(item, items);
+            }
+        });
         return bySlot(before, replaced(after, byItem), replaced(present, byItem), isLaterOnTop)
                 .filter(merged -> hasRightCounts(merged, counts(before), inAfter, inPresent));
     }
@@ -85,16 +84,13 @@ final class SequenceMerge {
         Map<String, Long> result = counts(merged);
         return Stream.of(before, after, present)
                 .flatMap(counts -> counts.keySet().stream())
-                .allMatch(
-                        item -> {
-                            long old = before.getOrDefault(item, 0L);
-                            long base = after.getOrDefault(item, 0L);
-                            long now = present.getOrDefault(item, 0L);
-                            long count = result.getOrDefault(item, 0L);
-                            return old == base
-                                    ? count == now
-                                    : count == old && (now == base || now == old);
-                        });
+                .allMatch(item -> {
+                    long old = before.getOrDefault(item, 0L);
+                    long base = after.getOrDefault(item, 0L);
+                    long now = present.getOrDefault(item, 0L);
+                    long count = result.getOrDefault(item, 0L);
+                    return old == base ? count == now : count == old && (now == base || now == old);
+                });
     }
 
     private static Map<String, Long> counts(List<String> items) {

@@ -62,12 +62,11 @@ final class Clone {
     }
 
     static StateFiles statesOf(StoredNode node) {
-        return new StateFiles(
-                query -> {
-                    try (OpenPast past = OpenPast.upTo(node.data(), node.lastIndex())) {
-                        return query.of(past);
-                    }
-                });
+        return new StateFiles(query -> {
+            try (OpenPast past = OpenPast.upTo(node.data(), node.lastIndex())) {
+                return query.of(past);
+            }
+        });
     }
 
     private static SharedFiles filesOf(StoredNode node) {

@@ -342,11 +342,11 @@ class PlanWriterTest {
         RestorationTarget target =
                 targetWith(
                         """
-                cd '%s' && printf '%%s\\n' "$@" >arguments && cp left 'tree/%s'
-                echo 'update VM 103: the request'
-                echo 'no way' >&2
-                exit %d
-                """
+                        cd '%s' && printf '%%s\\n' "$@" >arguments && cp left 'tree/%s'
+                        echo 'update VM 103: the request'
+                        echo 'no way' >&2
+                        exit %d
+                        """
                                 .formatted(directory, GUEST, status));
         SortedMap<String, byte[]> files =
                 new TreeMap<>(Map.of(GUEST, Names.toBytes(wanted), "datacenter.cfg", new byte[1]));
