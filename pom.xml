@@ -38,7 +38,7 @@
     <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <netty.version>4.2.22.Final</netty.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
@@ -255,7 +255,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>

@@ -1,27 +1,30 @@
 package org.jpmxcfs.bench.ci;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalDouble;
 import org.jpmxcfs.bench.jmh.Cost;
+import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 
 /** The results of one build in JMH's JSON format, with an element for each stage and round. */
 final class Measurements {
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonMapper JSON = JsonDefaults.builder().build();
 
     private final ArrayNode results = JSON.createArrayNode();
 
     /** Adds the results in a file of JMH, whose times must be microseconds. */
     void read(Path file) throws IOException {
-        JSON.readTree(file.toFile()).forEach(results::add);
+        StatusJson.parse(Files.readAllBytes(file)).forEach(results::add);
     }
 
     void write(Path file) throws IOException {
-        JSON.writerWithDefaultPrettyPrinter().writeValue(file.toFile(), results);
+        Files.write(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(results));
     }
 
     /** The time of one operation in each round; empty if the build lacks the benchmark. */
@@ -46,7 +49,7 @@ final class Measurements {
 
     private List<JsonNode> rounds(Stage stage) {
         return results.valueStream()
-                .filter(result -> result.required("benchmark").asText().equals(stage.benchmark()))
+                .filter(result -> result.required("benchmark").asString().equals(stage.benchmark()))
                 .toList();
     }
 }

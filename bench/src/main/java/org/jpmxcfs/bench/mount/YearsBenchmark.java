@@ -1,7 +1,5 @@
 package org.jpmxcfs.bench.mount;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +18,7 @@ import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.materializer.archive.WholeTree;
@@ -29,6 +28,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Measures a history that the archive keeps: its size, the build of its view, and the answers about
@@ -41,7 +41,6 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  bench/run years --days=30"})
 public final class YearsBenchmark implements Callable<Integer> {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int RUNS = 7;
     private static final int EDITS_A_DAY = 20;
     private static final Duration ARCHIVED_WITHIN = Duration.ofHours(2);
@@ -216,9 +215,9 @@ public final class YearsBenchmark implements Callable<Integer> {
         List<Long> edits = new ArrayList<>();
         run("history", guest, "--json", "--objects");
         for (String line : Files.readAllLines(output())) {
-            JsonNode change = JSON.readTree(line);
+            JsonNode change = StatusJson.parse(line);
             boolean isResize = !edits.isEmpty() && line.contains("scsi1"); // it has no undo
-            if (!isResize && change.path("by").path("apiUser").asText().startsWith("user")) {
+            if (!isResize && change.path("by").path("apiUser").asString().startsWith("user")) {
                 edits.add(change.path("index").asLong());
             }
         }

@@ -1,6 +1,5 @@
 package org.jpmxcfs.bench.cluster;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.corosync.CorosyncLan;
 import org.jpmxcfs.fuse.it.corosync.MixedCluster;
 import org.jpmxcfs.fuse.it.corosync.PeerDaemon;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.model.Limits;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -138,7 +138,7 @@ public final class FailoverBenchmark implements Callable<Integer> {
         if (isJson) {
             List<?> all = results.stream().map(Result::json).toList();
             System.out.println(
-                    JsonMapper.builder().build().writeValueAsString(Map.of("gaps", all)));
+                    JsonDefaults.builder().build().writeValueAsString(Map.of("gaps", all)));
         }
         return 0;
     }

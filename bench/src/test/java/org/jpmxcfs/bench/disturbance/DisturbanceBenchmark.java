@@ -1,6 +1,5 @@
 package org.jpmxcfs.bench.disturbance;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +26,7 @@ import org.jpmxcfs.bench.disturbance.Target.Placement;
 import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.corosync.PeerDaemon;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.Checkout;
 import org.jpmxcfs.log.util.DaemonThreads;
 import picocli.CommandLine;
@@ -343,7 +343,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
 
     private void printJson(List<? extends Record> results) throws IOException {
         if (isJson) {
-            System.out.println(JsonMapper.builder().build().writeValueAsString(results));
+            System.out.println(JsonDefaults.builder().build().writeValueAsString(results));
         }
     }
 

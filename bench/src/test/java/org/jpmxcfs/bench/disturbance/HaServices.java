@@ -1,7 +1,5 @@
 package org.jpmxcfs.bench.disturbance;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -17,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.bench.ha.HaRecording;
 import org.jpmxcfs.bench.ha.RecordedCall;
 import org.jpmxcfs.bench.ha.RecordedCall.Caller;
+import org.jpmxcfs.fuse.status.JsonDefaults;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Proxmox's HA as clients: an agent on each node and one manager, which replay recorded rounds.
@@ -35,7 +36,7 @@ final class HaServices {
     private static final int GUESTS_OF_A_NODE = 30;
     private static final String GUEST_PREFIX = "9";
     private static final String AGENT_LOCK_PREFIX = "priv/lock/ha_agent_";
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final JsonMapper JSON = JsonDefaults.builder().build();
 
     private record Move(String guest, DisturbedNode source, DisturbedNode target) {}
 

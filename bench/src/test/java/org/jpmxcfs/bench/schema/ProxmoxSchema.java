@@ -1,11 +1,11 @@
 package org.jpmxcfs.bench.schema;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -58,6 +58,6 @@ record ProxmoxSchema(
             throw new UserException(
                     "Proxmox's modules cannot be loaded, see above: run this on a node of Proxmox VE, or give the directories that hold PVE/");
         }
-        return new ObjectMapper().readValue(json, ProxmoxSchema.class);
+        return JsonDefaults.builder().build().readValue(json, ProxmoxSchema.class);
     }
 }

@@ -1,6 +1,5 @@
 package org.jpmxcfs.bench.schema;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jpmxcfs.bench.schema.SchemaComparison.Mismatch;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.util.UserException;
+import tools.jackson.databind.ObjectMapper;
 
 /** The command {@code bench/run schema}. */
 public final class SchemaMain {
@@ -48,7 +49,7 @@ public final class SchemaMain {
                 ProxmoxSchema.read(words.stream().filter(word -> !word.startsWith("-")).toList());
         List<Mismatch> all = SchemaComparison.of(proxmox);
         List<Mismatch> open = withoutAccepted(all, Files.readAllLines(ACCEPTED));
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = JsonDefaults.builder().build();
         for (Mismatch mismatch : sorted(words.contains("--all") ? all : open)) {
             System.out.println(
                     words.contains("--json")

@@ -1,7 +1,5 @@
 package org.jpmxcfs.materializer.sqlite;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +15,8 @@ import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A database that pmxcfs wrote, and what its mount showed for it. */
 final class RecordedDatabase {
@@ -38,12 +38,12 @@ final class RecordedDatabase {
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
                 JsonNode entry = mapper.readTree(line);
                 lines.put(
-                        Names.ofText(entry.get("path").asText()),
+                        Names.ofText(entry.get("path").asString()),
                         line(
-                                entry.get("type").asText().equals("dir"),
+                                entry.get("type").asString().equals("dir"),
                                 entry.get("size").asInt(),
                                 entry.get("mtime").asLong(),
-                                entry.path("sha256").asText("")));
+                                entry.path("sha256").asString("")));
             }
         }
         return lines;

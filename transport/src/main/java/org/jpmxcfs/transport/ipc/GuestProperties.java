@@ -1,10 +1,6 @@
 package org.jpmxcfs.transport.ipc;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.ipc.ClusterView.Guests;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Reads properties of guest configurations, as JSON: {@code {"100":{"lock":"backup"}}}. The values
@@ -22,7 +21,7 @@ import org.jpmxcfs.transport.ipc.ClusterView.Guests;
  * changed are read again. One thread at a time.
  */
 public final class GuestProperties {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = JsonFactory.builderWithJackson2Defaults().build();
 
     /** Tools ask for one or two. Beyond this limit the earlier ones are forgotten. */
     private static final int NAMES_MAX = 16;
@@ -110,15 +109,15 @@ public final class GuestProperties {
     private static byte[] json(List<String> names, Map<Long, Known> guests) {
         List<String> asked = names.stream().distinct().toList();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(1024);
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), bytes)) {
             json.writeStartObject();
             for (Map.Entry<Long, Known> guest : guests.entrySet()) {
                 Map<String, String> properties = guest.getValue().properties;
                 if (hasAny(properties, asked)) {
-                    json.writeObjectFieldStart(guest.getKey().toString());
+                    json.writeObjectPropertyStart(guest.getKey().toString());
                     for (String name : asked) {
                         if (properties.containsKey(name)) {
-                            json.writeStringField(
+                            json.writeStringProperty(
                                     Names.toTextReplacing(name), properties.get(name));
                         }
                     }
@@ -127,8 +126,6 @@ public final class GuestProperties {
             }
             json.writeEndObject();
             json.writeRaw('\n');
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return bytes.toByteArray();
     }

@@ -1,7 +1,5 @@
 package org.jpmxcfs.transport.corosync;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +11,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What was recorded from real daemons, in the resources of the tests. */
 public final class Recording {
@@ -40,7 +40,7 @@ public final class Recording {
 
     /** The bytes of a message, with the zeros that the recording leaves out. */
     public static byte[] bytes(JsonNode message) {
-        byte[] bytes = HexFormat.of().parseHex(message.get("hex").asText());
+        byte[] bytes = HexFormat.of().parseHex(message.get("hex").asString());
         return Arrays.copyOf(bytes, message.get("len").asInt());
     }
 }

@@ -3,13 +3,13 @@ package org.jpmxcfs.transport.ipc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class GuestPropertiesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -25,6 +25,16 @@ class GuestPropertiesTest {
         assertEquals(
                 Map.of("100", Map.of("name", "web 1", "memory", "512")),
                 all("name", "lock", "memory", "nam", "names"));
+    }
+
+    @Test
+    void shouldEscapeSurrogatesButNotSlashes() {
+        // given
+        view.withGuest(100, "a: /" + Names.ofText(Character.toString(0x1F600)));
+        // then
+        assertEquals(
+                "{\"100\":{\"a\":\"/\\uD83D\\uDE00\"}}\n",
+                Names.ofBytes(properties.ofAll(List.of("a"))));
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -17,6 +16,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.Client.Access;
+import tools.jackson.databind.ObjectMapper;
 
 /** Requests of Proxmox's tools. An input is one message, from a reader and then from root. */
 public final class IpcTarget implements FuzzTarget {

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -39,6 +37,7 @@ import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Found;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch.Sought;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.JournalReader;
@@ -64,6 +63,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A password enters by each way that text has, and a redaction leaves it nowhere. */
 class RedactedCopiesTest {
@@ -245,7 +246,7 @@ class RedactedCopiesTest {
         Redaction redaction = search(Sought.text(MARKER)).redaction();
         carryOut(withTexts(redaction, null));
         Path done = dataDir.resolve("journal/.audit/redacted.json");
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = JsonDefaults.builder().build();
         ObjectNode noted = (ObjectNode) json.readTree(done.toFile());
         noted.findParents("texts").forEach(one -> ((ObjectNode) one).remove("texts"));
         json.writeValue(done.toFile(), noted);
@@ -293,7 +294,9 @@ class RedactedCopiesTest {
                 "{\"holder\":%d,\"version\":-1,\"timeSeconds\":%d,\"size\":40,\"offset\":30,\"length\":10}"
                         .formatted(worker.pid(), seconds);
         ObjectNode request = StatusJson.tree(search(Sought.text(MARKER)).redaction());
-        request.put("node", "b").putArray("places").add(new ObjectMapper().readTree(place));
+        request.put("node", "b")
+                .putArray("places")
+                .add(JsonDefaults.builder().build().readTree(place));
         request.findParents("spared").forEach(text -> ((ObjectNode) text).remove("spared"));
         Redaction pending = StatusJson.read(request, Redaction.class);
         if (hasSearched) {
@@ -373,7 +376,7 @@ class RedactedCopiesTest {
     }
 
     private void mailFinding() throws IOException {
-        ObjectNode mailed = new ObjectMapper().createObjectNode().put("dueMillis", 1);
+        ObjectNode mailed = JsonDefaults.builder().build().createObjectNode().put("dueMillis", 1);
         mailed.putArray("findings").add("dropped-line guest 100 " + password);
         Files.writeString(node.data().dailyMail(), mailed.toString());
     }

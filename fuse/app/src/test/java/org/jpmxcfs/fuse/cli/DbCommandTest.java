@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -25,12 +23,14 @@ import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class DbCommandTest {
     @TempDir Path dir;
@@ -273,7 +273,7 @@ class DbCommandTest {
         CommandRun run = db("check", "--json");
 
         // then
-        JsonNode answer = new ObjectMapper().readTree(run.out());
+        JsonNode answer = JsonDefaults.builder().build().readTree(run.out());
         assertFalse(answer.get("intact").asBoolean());
         assertTrue(answer.get("findings").size() > 0);
         assertEquals(1, run.status());
@@ -320,8 +320,8 @@ class DbCommandTest {
                 "begins with an empty tree; is read-only until it has the tree of cluster home";
         assertEquals(1, after.status());
         assertTrue(after.out().contains("config.db: missing\nnext start: " + joins), after.out());
-        JsonNode answer = new ObjectMapper().readTree(json.out());
-        assertEquals(joins, answer.get("nextStart").asText());
+        JsonNode answer = JsonDefaults.builder().build().readTree(json.out());
+        assertEquals(joins, answer.get("nextStart").asString());
         assertFalse(answer.get("intact").asBoolean());
         assertFalse(Files.exists(node.resolve("config.db")));
         assertFalse(Files.exists(node.resolve("joining")));

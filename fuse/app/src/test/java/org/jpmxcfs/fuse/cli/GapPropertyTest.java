@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +22,14 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.jpmxcfs.fuse.cli.InterruptedNode.Guest;
 import org.jpmxcfs.fuse.cli.InterruptedNode.Outage;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Random outages, damage and steps of a clock: each answer about the past agrees with an
@@ -222,7 +222,7 @@ class GapPropertyTest {
         } else {
             assertEquals(
                     served.get().text(),
-                    rowsOf(run).get(0).path("text").asText(),
+                    rowsOf(run).get(0).path("text").asString(),
                     question::toString);
         }
     }
@@ -236,8 +236,8 @@ class GapPropertyTest {
         Map<String, String> unlisted = new TreeMap<>();
         question.served().values().forEach(guest -> unlisted.put(guest.path(), guest.text()));
         for (JsonNode file : rowsOf(run)) {
-            String served = unlisted.remove(file.get("pathAfter").asText());
-            String lines = file.get("unified").asText();
+            String served = unlisted.remove(file.get("pathAfter").asString());
+            String lines = file.get("unified").asString();
             assertTrue(
                     GAP.matcher(lines).find() || lines.endsWith("+" + served),
                     () -> question + " " + file);
@@ -337,7 +337,7 @@ class GapPropertyTest {
 
     private static List<JsonNode> rowsOf(CommandRun run) throws IOException {
         assertEquals(0, run.status(), run::toString);
-        return JsonMapper.builder()
+        return JsonDefaults.builder()
                 .build()
                 .readerFor(JsonNode.class)
                 .<JsonNode>readValues(run.out())

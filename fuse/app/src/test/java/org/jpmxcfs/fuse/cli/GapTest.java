@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +15,7 @@ import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.RecordingCheck;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Mode;
 import org.jpmxcfs.fuse.tab.HistoryTab;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
 
 /** What commands say about a moment in or after a gap; see also {@link GapPropertyTest}. */
 class GapTest {
@@ -50,7 +50,7 @@ class GapTest {
 
         CommandRun changed = run("show", GUEST, at, "--json");
 
-        assertEquals("memory: %d\n".formatted(memoryBefore), json(changed).get("text").asText());
+        assertEquals("memory: %d\n".formatted(memoryBefore), json(changed).get("text").asString());
         assertWarns(GAP + "from ", changed);
         assertWarns("; changed within the gap: " + GUEST, changed);
         assertEquals("", run("show", InterruptedNode.pathOf(101), at).err());
@@ -279,10 +279,10 @@ class GapTest {
     private static void assertWarns(String warning, CommandRun run) throws IOException {
         assertEquals(0, run.status(), run::toString);
         assertTrue(run.err().contains(warning), run::toString);
-        assertTrue(json(run).at("/warnings/0").asText().contains(warning), run::toString);
+        assertTrue(json(run).at("/warnings/0").asString().contains(warning), run::toString);
     }
 
     private static JsonNode json(CommandRun run) throws IOException {
-        return JsonMapper.builder().build().readTree(run.out());
+        return JsonDefaults.builder().build().readTree(run.out());
     }
 }

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
@@ -42,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The commands that look back, on a guest that was changed twice, moved and deleted. */
 class HistoryCommandTest {
@@ -256,7 +256,7 @@ class HistoryCommandTest {
         assertEquals("    19  2024-11-22  a   storage a       type dir -> nfs", ofAll.get(1));
         assertEquals("    20  2024-11-22  a   file other.cfg  created", ofAll.get(2));
         List<String> objects = asJson.out().lines().toList();
-        JsonNode last = new ObjectMapper().readTree(objects.get(objects.size() - 1));
+        JsonNode last = JsonDefaults.builder().build().readTree(objects.get(objects.size() - 1));
         assertEquals(20, last.get("index").asInt());
         assertEquals(17, last.get("firstIndex").asInt());
     }
@@ -316,9 +316,9 @@ class HistoryCommandTest {
         // then
         List<String> lines = history.lines().toList();
         assertEquals(2, lines.size(), history);
-        JsonNode first = new ObjectMapper().readTree(lines.get(0));
-        assertEquals("create", first.get("kind").asText());
-        assertEquals("storage.cfg", first.get("path").asText());
+        JsonNode first = JsonDefaults.builder().build().readTree(lines.get(0));
+        assertEquals("create", first.get("kind").asString());
+        assertEquals("storage.cfg", first.get("path").asString());
         assertEquals(17, first.get("index").asInt());
         assertEquals(14, first.get("firstIndex").asInt());
         assertTrue(first.get("bytesBefore").isNull());
@@ -337,14 +337,15 @@ class HistoryCommandTest {
         // then
         List<String> lines = run.out().lines().toList();
         assertEquals(2, lines.size(), run::toString);
-        JsonNode move = new ObjectMapper().readTree(lines.get(0));
+        JsonNode move = JsonDefaults.builder().build().readTree(lines.get(0));
         assertEquals(10, move.get("index").asLong());
-        assertEquals("rename", move.get("kind").asText());
-        assertEquals(ON_A, move.get("path").asText());
-        assertEquals(ON_B, move.get("to").asText());
-        assertEquals("a", move.get("nodeName").asText());
+        assertEquals("rename", move.get("kind").asString());
+        assertEquals(ON_A, move.get("path").asString());
+        assertEquals(ON_B, move.get("to").asString());
+        assertEquals("a", move.get("nodeName").asString());
         assertEquals(21, move.get("bytesBefore").asInt());
-        assertTrue(new ObjectMapper().readTree(lines.get(1)).get("bytesAfter").isNull());
+        assertTrue(
+                JsonDefaults.builder().build().readTree(lines.get(1)).get("bytesAfter").isNull());
     }
 
     @Test
@@ -587,10 +588,12 @@ class HistoryCommandTest {
         // then
         List<String> lines = seen.toString().lines().toList();
         assertEquals(2, lines.size(), seen::toString);
-        JsonNode first = new ObjectMapper().readTree(lines.get(0));
+        JsonNode first = JsonDefaults.builder().build().readTree(lines.get(0));
         assertEquals(10, first.get("index").asInt());
-        assertEquals("a", first.get("nodeName").asText()); // known only from entry 13 on
-        assertEquals("delete", new ObjectMapper().readTree(lines.get(1)).get("kind").asText());
+        assertEquals("a", first.get("nodeName").asString()); // known only from entry 13 on
+        assertEquals(
+                "delete",
+                JsonDefaults.builder().build().readTree(lines.get(1)).get("kind").asString());
     }
 
     @Test
@@ -643,7 +646,8 @@ class HistoryCommandTest {
         List<String> lines = Files.readAllLines(ran);
         assertEquals(5, lines.size(), lines::toString);
         assertEquals("4", lines.get(0));
-        assertEquals(10, new ObjectMapper().readTree(lines.get(4)).get("index").asInt());
+        assertEquals(
+                10, JsonDefaults.builder().build().readTree(lines.get(4)).get("index").asInt());
     }
 
     /** Watches from entry 7 on, until that has been seen. */

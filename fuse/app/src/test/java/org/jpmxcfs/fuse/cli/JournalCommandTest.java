@@ -3,8 +3,6 @@ package org.jpmxcfs.fuse.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.text.EntryText;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Entry;
@@ -21,6 +20,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The commands that look into a journal, on one with twenty entries. */
 class JournalCommandTest {
@@ -65,9 +65,9 @@ class JournalCommandTest {
         // then
         List<String> lines = run.out().lines().toList();
         assertEquals(2, lines.size());
-        JsonNode entry = new ObjectMapper().readTree(lines.get(0));
+        JsonNode entry = JsonDefaults.builder().build().readTree(lines.get(0));
         assertEquals(19, entry.get("index").asLong());
-        assertEquals("not found", entry.get("refused").asText());
+        assertEquals("not found", entry.get("refused").asString());
     }
 
     @Test
@@ -95,13 +95,13 @@ class JournalCommandTest {
     @Test
     void shouldTellSizeAndReachAsStat() throws Exception {
         // when
-        JsonNode stat = new ObjectMapper().readTree(journal("stat", "--json").out());
+        JsonNode stat = JsonDefaults.builder().build().readTree(journal("stat", "--json").out());
 
         // then
         assertEquals(1, stat.get("firstIndex").asLong());
         assertEquals(ENTRIES, stat.get("lastIndex").asLong());
         assertEquals(ENTRIES, stat.get("entries").asLong());
-        assertEquals("2026-11-22T15:04:05.678Z", stat.get("newestEntry").asText());
+        assertEquals("2026-11-22T15:04:05.678Z", stat.get("newestEntry").asString());
         assertTrue(stat.get("diskBytes").asLong() > 0);
     }
 
@@ -116,10 +116,10 @@ class JournalCommandTest {
         }
 
         // when
-        JsonNode stat = new ObjectMapper().readTree(journal("stat", "--json").out());
+        JsonNode stat = JsonDefaults.builder().build().readTree(journal("stat", "--json").out());
 
         // then
-        assertEquals("2026-11-22T15:04:05.678Z", stat.get("newestEntry").asText());
+        assertEquals("2026-11-22T15:04:05.678Z", stat.get("newestEntry").asString());
         assertEquals(30, stat.get("lastTerm").asLong());
     }
 

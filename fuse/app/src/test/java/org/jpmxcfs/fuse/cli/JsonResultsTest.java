@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +16,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** With {@code --json}, the output of these commands is one line of JSON and nothing else. */
 class JsonResultsTest {
@@ -42,7 +42,7 @@ class JsonResultsTest {
         assertEquals(
                 json("{'path':'d/a.cfg','index':%d,'text':'one\\n'}".formatted(first)),
                 result("show", "d/a.cfg", "--at=" + first));
-        assertEquals("AP8=", result("show", "key.bin", "--at=" + first).path("base64").asText());
+        assertEquals("AP8=", result("show", "key.bin", "--at=" + first).path("base64").asString());
         assertEquals(json("['d/','key.bin']"), result("show", "/", "--at=" + first).get("names"));
     }
 
@@ -51,7 +51,7 @@ class JsonResultsTest {
         JsonNode changed = result("diff", "--from=" + first);
         JsonNode created = result("diff", "d/a.cfg", "--from=1", "--stat");
 
-        assertEquals(run("diff", "--from=" + first).out(), changed.path("unified").asText());
+        assertEquals(run("diff", "--from=" + first).out(), changed.path("unified").asString());
         assertEquals(1, changed.path("removed").asInt());
         assertEquals(
                 json("{'pathAfter':'d/a.cfg','afterBytes':10,'added':2,'removed':0}"), created);
@@ -73,7 +73,7 @@ class JsonResultsTest {
         assertEquals(Files.size(dir.resolve("export.db")), exported.path("fileBytes").asLong());
         assertEquals(last, written.path("index").asLong());
         assertFalse(imported.path("kept").isEmpty());
-        imported.path("kept").forEach(kept -> assertTrue(Files.exists(Path.of(kept.asText()))));
+        imported.path("kept").forEach(kept -> assertTrue(Files.exists(Path.of(kept.asString()))));
     }
 
     @Test

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +19,7 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.LogSearch;
 import org.jpmxcfs.fuse.history.LogWatch;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class LogCommandTest {
     private static final int ERROR = 3;
@@ -260,7 +260,8 @@ class LogCommandTest {
     void jsonHasTheFieldsOfATask() throws IOException {
         log(ERROR, "b", "bob@pve!ci", "end task " + STOP + " got timeout");
 
-        JsonNode action = new ObjectMapper().readTree(run("--json").out()).path("action");
+        JsonNode action =
+                JsonDefaults.builder().build().readTree(run("--json").out()).path("action");
 
         assertEquals(
                 "{\"type\":\"qmstop\",\"user\":\"bob@pve!ci\",\"guests\":[100],"
@@ -284,9 +285,9 @@ class LogCommandTest {
     void jsonHasTheLettersThatAClientHasEscaped() throws IOException {
         log("update VM 100: -name M\\u00fcller");
 
-        JsonNode line = new ObjectMapper().readTree(run("--json").out());
+        JsonNode line = JsonDefaults.builder().build().readTree(run("--json").out());
 
-        assertEquals("update VM 100: -name M\u00fcller", line.path("msg").asText());
+        assertEquals("update VM 100: -name M\u00fcller", line.path("msg").asString());
     }
 
     @Test

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -35,6 +33,7 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.data.StoredLimits;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.NeedsRoot;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Archives of nodes on machines that are directories here. */
 @Tag("slow")
@@ -612,9 +612,9 @@ class NodeCommandTest {
                         run("node", "show", archive.toString(), "--json", "--root=" + fresh));
 
         // then
-        JsonNode json = new ObjectMapper().readTree(shown.out());
+        JsonNode json = JsonDefaults.builder().build().readTree(shown.out());
         assertEquals(1, json.get("tree").get("guests").asInt());
-        assertEquals("single", json.get("kind").asText());
+        assertEquals("single", json.get("kind").asString());
         assertTrue(
                 json.get("comparedFiles")
                         .toString()

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +15,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
@@ -29,6 +28,7 @@ import org.jpmxcfs.materializer.history.SmallIndexer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A node whose database has an entry with another effect than a replay gives it. */
 class ReplayDifferenceTest {
@@ -67,11 +67,12 @@ class ReplayDifferenceTest {
 
         assertRefused(DIFFERENCE, CommandRun.on(data, "journal", "verify"));
         JsonNode json =
-                new ObjectMapper()
+                JsonDefaults.builder()
+                        .build()
                         .readTree(CommandRun.on(data, "journal", "verify", "--json").out());
 
         assertFalse(json.get("intact").asBoolean());
-        assertTrue(json.get("verdict").asText().contains(DIFFERENCE), json::toString);
+        assertTrue(json.get("verdict").asString().contains(DIFFERENCE), json::toString);
         assertEquals(Optional.empty(), data.foundDamage());
     }
 

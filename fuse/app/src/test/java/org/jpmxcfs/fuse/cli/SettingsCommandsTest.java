@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +14,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The commands that speak of guests and settings: history, blame, query, show and diff. */
 class SettingsCommandsTest {
@@ -83,9 +83,9 @@ class SettingsCommandsTest {
         JsonNode step = json("history", "db", "--json", "--until=15", "-n", "1");
         JsonNode change = json("history", "db", "--json", "--objects", "--until=15", "-n", "1");
 
-        assertEquals("write", step.get("kind").asText());
+        assertEquals("write", step.get("kind").asString());
         assertEquals(15, change.get("index").asInt());
-        assertEquals("ops@pve", change.at("/by/user").asText());
+        assertEquals("ops@pve", change.at("/by/user").asString());
         assertEquals(
                 "{\"name\":\"memory\",\"before\":\"4096\",\"after\":\"512\"}",
                 change.at("/files/0/objects/0/settings/0").toString());
@@ -107,9 +107,12 @@ class SettingsCommandsTest {
                 CommandRun.of("history", "--json", "--objects", "-n", "1", "--data-dir=" + other);
 
         JsonNode setting =
-                new ObjectMapper().readTree(run.out()).at("/files/0/objects/0/settings/0");
-        assertEquals(5_000, setting.get("before").asText().lines().count());
-        assertEquals(5_001, setting.get("after").asText().lines().count());
+                JsonDefaults.builder()
+                        .build()
+                        .readTree(run.out())
+                        .at("/files/0/objects/0/settings/0");
+        assertEquals(5_000, setting.get("before").asString().lines().count());
+        assertEquals(5_001, setting.get("after").asString().lines().count());
     }
 
     @Test
@@ -138,12 +141,12 @@ class SettingsCommandsTest {
         }
         assertEquals(
                 "jwsqgtgg",
-                json("history", "db", "--json", "--objects").path("changeName").asText());
+                json("history", "db", "--json", "--objects").path("changeName").asString());
         assertEquals(
                 "fkgzjrpn",
                 json("query", "SELECT name FROM change_names WHERE change = 15", "--json")
                         .path("name")
-                        .asText());
+                        .asString());
         CommandRun unknown = run("show", "db", "--at=bbbbbbbb");
         assertEquals(1, unknown.status());
         assertTrue(unknown.err().contains("history has no change bbbbbbbb"), unknown::err);
@@ -270,7 +273,7 @@ class SettingsCommandsTest {
     }
 
     private static JsonNode json(String... words) throws IOException {
-        return new ObjectMapper().readTree(run(words).out());
+        return JsonDefaults.builder().build().readTree(run(words).out());
     }
 
     private static CommandRun run(String... words) {

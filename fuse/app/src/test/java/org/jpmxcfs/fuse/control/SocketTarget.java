@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import org.jpmxcfs.fuse.tab.TabUser;
 import org.jpmxcfs.log.FuzzTarget;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
+import tools.jackson.databind.JsonNode;
 
 /** Requests to the daemon's socket. An input is one line; no handler gets it. */
 public final class SocketTarget implements FuzzTarget {

@@ -5,10 +5,18 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import org.jpmxcfs.fuse.tab.TabRequests;
 import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WireFormatTest {
+    @Test
+    void shouldRefuseARequestWhoseNameIsNoString() {
+        String reply = Names.ofBytes(new Handlers().reply(Names.toBytes("{\"request\":[]}")));
+
+        assertTrue(reply.contains("does not know the request ''"), reply);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

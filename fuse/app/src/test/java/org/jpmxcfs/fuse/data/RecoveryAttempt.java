@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.data;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +29,7 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.retention.Retention;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -40,10 +40,11 @@ import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.jpmxcfs.transport.raft.node.MemberMarks;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What an administrator can do with a data directory, on a copy. All output is transcribed. */
 final class RecoveryAttempt {
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonMapper JSON = JsonDefaults.builder().build();
 
     /**
      * The result of a start.
@@ -256,7 +257,7 @@ final class RecoveryAttempt {
     Optional<String> nextStart() throws IOException {
         String json =
                 run("db", "check", "--json", "--corosync-conf=" + data.path().resolve("none"));
-        return Optional.ofNullable(JSON.readTree(json).path("nextStart").textValue());
+        return Optional.ofNullable(JSON.readTree(json).path("nextStart").stringValue(null));
     }
 
     /** Runs a command, and returns its standard output. */

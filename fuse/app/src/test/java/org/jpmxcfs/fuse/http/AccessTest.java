@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Authentication, and what each user may see. The tests share a node, and use their own files. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -103,7 +103,7 @@ class AccessTest {
         String cookie = first.headers().firstValue("set-cookie").orElseThrow();
         assertTrue(cookie.contains("HttpOnly") && cookie.contains("SameSite=Strict"), cookie);
         assertEquals(401, second.statusCode());
-        assertEquals("root", node.login().json("/session").get("user").asText());
+        assertEquals("root", node.login().json("/session").get("user").asString());
     }
 
     @Test
@@ -281,6 +281,14 @@ class AccessTest {
         assertEquals(404, client.get("/" + ServedNode.encoded(path)).statusCode());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"{", "[]", "{\"path\":[],\"at\":{},\"change\":[],\"action\":{}}"})
+    void shouldRefuseABodyOfAnotherForm(String body) throws Exception {
+        for (String route : List.of("/api/v1/restore", "/api/v1/undo", "/api/v1/trial")) {
+            assertEquals(400, writer.send("POST", route, body).statusCode(), route);
+        }
+    }
+
     @Test
     void shouldChangeNothingForAReadOnlyTokenOrByGet() throws Exception {
         for (String route : List.of("/api/v1/restore", "/api/v1/undo", "/api/v1/trial")) {
@@ -363,7 +371,7 @@ class AccessTest {
         assertTrue(refusal.contains("was the secret priv/hidden-first"), refusal);
         for (String question : comparisons) {
             JsonNode files = writer.json(question).get("files");
-            assertEquals(List.of("true"), files.findValuesAsText("hidden"), question);
+            assertEquals(List.of("true"), files.findValuesAsString("hidden"), question);
             assertFalse(files.toString().contains("made-up"), question);
             assertTrue(reader.json(question).get("files").isEmpty(), question);
         }
@@ -465,7 +473,7 @@ class AccessTest {
 
         assertEquals(
                 "update VM 100: -args -object secret,data=**********",
-                reader.json("/log").at("/lines/0/msg").asText());
+                reader.json("/log").at("/lines/0/msg").asString());
     }
 
     /** The stream looks at the log once a second. */

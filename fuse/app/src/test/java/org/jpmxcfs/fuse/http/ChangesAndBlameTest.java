@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The routes that speak of objects and settings. */
 class ChangesAndBlameTest {
@@ -47,10 +47,10 @@ class ChangesAndBlameTest {
         JsonNode second =
                 client.json("/changes?guest=103&setting=memory&before=" + first.get("next"));
 
-        assertEquals(List.of("memory 4096 -> 512"), first.findValuesAsText("what"));
-        assertEquals(List.of("vm 103 db"), first.findValuesAsText("object"));
-        assertEquals("alice@pve", first.at("/changes/0/author").asText());
-        assertEquals(List.of("created: memory set to 4096"), second.findValuesAsText("what"));
+        assertEquals(List.of("memory 4096 -> 512"), first.findValuesAsString("what"));
+        assertEquals(List.of("vm 103 db"), first.findValuesAsString("object"));
+        assertEquals("alice@pve", first.at("/changes/0/author").asString());
+        assertEquals(List.of("created: memory set to 4096"), second.findValuesAsString("what"));
         assertTrue(second.get("next").isNull());
     }
 
@@ -62,7 +62,7 @@ class ChangesAndBlameTest {
 
         assertEquals(
                 "not searched: 1 change of storage.cfg, whose content is redacted or unreadable",
-                client.json("/changes?search=nas").path("unsearched").asText());
+                client.json("/changes?search=nas").path("unsearched").asString());
         assertFalse(client.json("/changes").has("unsearched"));
         assertFalse(client.json("/changes?guest=db&setting=memory").has("unsearched"));
     }
@@ -90,8 +90,8 @@ class ChangesAndBlameTest {
         assertEquals(2, second.get("changes").size());
         assertTrue(second.get("next").isNull());
         JsonNode setting = first.at("/changes/0/files/0/objects/0/settings/0");
-        assertEquals(3_001, setting.get("before").asText().lines().count());
-        assertEquals(3_001, setting.get("after").asText().lines().count());
+        assertEquals(3_001, setting.get("before").asString().lines().count());
+        assertEquals(3_001, setting.get("after").asString().lines().count());
     }
 
     @Test
@@ -101,9 +101,9 @@ class ChangesAndBlameTest {
         JsonNode now = setting(client.json("/blame?guest=db"), "memory");
         JsonNode then = setting(client.json("/blame?path=" + GUEST + "&at=" + number), "cores");
 
-        assertEquals("512", now.get("value").asText());
+        assertEquals("512", now.get("value").asString());
         assertEquals(number, now.at("/change/index").asLong());
-        assertEquals("2", then.get("value").asText());
+        assertEquals("2", then.get("value").asString());
     }
 
     @Test
@@ -161,7 +161,7 @@ class ChangesAndBlameTest {
 
     private static JsonNode setting(JsonNode blame, String label) {
         return blame.findParents("label").stream()
-                .filter(setting -> setting.get("label").asText().equals(label))
+                .filter(setting -> setting.get("label").asString().equals(label))
                 .findFirst()
                 .orElseThrow();
     }

@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
@@ -23,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Compares {@code openapi.json} with the actual answers. */
 @Tag("slow")
@@ -206,15 +206,15 @@ class DescriptionTest {
         Set<String> unknown = new TreeSet<>();
         description
                 .get("paths")
-                .fieldNames()
-                .forEachRemaining(path -> {
+                .propertyNames()
+                .forEach(path -> {
                     if (isUnknown(path)) {
                         unknown.add(path);
                     }
                 });
 
         assertEquals(Set.of(), unknown);
-        assertEquals("3.1.0", description.get("openapi").asText());
+        assertEquals("3.1.0", description.get("openapi").asString());
     }
 
     private boolean isUnknown(String path) {
@@ -241,7 +241,7 @@ class DescriptionTest {
     }
 
     private void requireValid(String place, JsonNode answer) {
-        ObjectNode whole = description.deepCopy();
+        ObjectNode whole = (ObjectNode) description.deepCopy();
         whole.put("$ref", place);
         Schema schema = SCHEMAS.getSchema(whole.toString(), InputFormat.JSON);
         List<?> faults = schema.validate(answer.toString(), InputFormat.JSON);
@@ -249,6 +249,6 @@ class DescriptionTest {
     }
 
     private static JsonNode parse(String text) throws Exception {
-        return JsonMapper.builder().build().readTree(text);
+        return JsonDefaults.builder().build().readTree(text);
     }
 }

@@ -46,7 +46,7 @@ class GapAnswersTest {
                 "{\"path\": \"%s\", \"at\": \"%s\", \"dryRun\": true}".formatted(GUEST, time);
 
         for (String route : List.of("/tree?at=", "/compare?from=", "/blame?guest=100&at=")) {
-            assertTrue(client.json(route + time).at("/warnings/0").asText().contains(GAP), route);
+            assertTrue(client.json(route + time).at("/warnings/0").asString().contains(GAP), route);
         }
         HttpResponse<String> file = client.get("/api/v1/file?path=" + GUEST + "&at=" + time);
         assertTrue(file.headers().firstValue("jpmxcfs-warning").orElseThrow().contains(GAP));
@@ -76,9 +76,9 @@ class GapAnswersTest {
         node.stopRecording(PAUSED);
 
         for (String route : routes) {
-            assertTrue(client.json(route).at("/warnings/0").asText().contains(PAUSED), route);
+            assertTrue(client.json(route).at("/warnings/0").asString().contains(PAUSED), route);
         }
-        assertEquals(PAUSED, client.json("/status").path("whyNotRecording").asText());
+        assertEquals(PAUSED, client.json("/status").path("whyNotRecording").asString());
         long index = client.json("/tree").path("index").asLong();
         assertFalse(client.json("/tree?at=" + index).has("warnings"));
         assertFalse(client.json("/history?until=" + index).has("warnings"));
@@ -110,7 +110,7 @@ class GapAnswersTest {
         ServedNode.Client reader = node.token("report", /* isReadOnly= */ true);
 
         for (String route : List.of("/tree?at=", "/compare?from=", "/blame?guest=100&at=")) {
-            String warning = reader.json(route + time).at("/warnings/0").asText();
+            String warning = reader.json(route + time).at("/warnings/0").asString();
             assertTrue(warning.endsWith("changed within the gap: " + GUEST), warning);
         }
         assertTrue(node.login().json("/tree?at=" + time).toString().contains("priv/shadow.cfg"));

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Names of guests in the answers of the web interface. */
 class GuestNamesTest {
@@ -54,7 +54,7 @@ class GuestNamesTest {
 
     private List<String> names(String question) throws Exception {
         return stream(client.json(question).get("guests"))
-                .map(g -> g.get("name").asText())
+                .map(g -> g.get("name").asString("null"))
                 .toList();
     }
 
@@ -63,8 +63,8 @@ class GuestNamesTest {
         JsonNode found = client.json("/tree?search=web-s").get("entries");
 
         assertEquals(1, found.size(), found::toString);
-        assertEquals(VM, found.at("/0/path").asText());
-        assertEquals("Web-Server", found.at("/0/guestName").asText());
+        assertEquals(VM, found.at("/0/path").asString());
+        assertEquals("Web-Server", found.at("/0/guestName").asString());
         assertEquals(0, client.json("/tree?path=nodes/node1/lxc&search=web").get("entries").size());
         assertFalse(client.json("/tree?path=nodes/node1").toString().contains("guestName"));
     }
@@ -84,11 +84,11 @@ class GuestNamesTest {
         assertEquals("resolver", nameAt("/tree?path=" + CONTAINER));
         assertEquals("dns", nameAt("/tree?path=" + CONTAINER + "&at=" + before));
         JsonNode then = client.json("/tree?search=dns&at=" + before).get("entries");
-        assertEquals(CONTAINER, then.at("/0/path").asText());
+        assertEquals(CONTAINER, then.at("/0/path").asString());
     }
 
     private String nameAt(String question) throws Exception {
-        return client.json(question).at("/node/guestName").asText();
+        return client.json(question).at("/node/guestName").asString();
     }
 
     @Test
@@ -111,8 +111,8 @@ class GuestNamesTest {
         return Polling.until(
                         CommandRun.LIMIT,
                         () -> client.json(question).at(step + "/guestName"),
-                        JsonNode::isTextual)
-                .asText();
+                        JsonNode::isString)
+                .asString();
     }
 
     @Test
@@ -130,8 +130,8 @@ class GuestNamesTest {
         JsonNode older = client.json("/guests/moves?limit=1&before=" + newest.get("next").asLong());
 
         // then
-        assertEquals("node1", newest.at("/moves/0/to").asText());
-        assertEquals("node2", older.at("/moves/0/to").asText());
+        assertEquals("node1", newest.at("/moves/0/to").asString());
+        assertEquals("node2", older.at("/moves/0/to").asString());
         assertTrue(older.get("next").isNull(), older::toString);
     }
 

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -14,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The history, and restorations, over the web interface. */
 // The HTTP client of Java 17 ignores an interrupt while it waits for the next line of a stream.
@@ -85,8 +85,8 @@ class HistoryPagesTest {
         JsonNode rest = client.json("/history?edits=true&before=" + page.get("next").asLong());
 
         // then
-        assertEquals(List.of("b", "ha"), page.get("changes").findValuesAsText("path"));
-        assertEquals(List.of("a"), rest.get("changes").findValuesAsText("path"));
+        assertEquals(List.of("b", "ha"), page.get("changes").findValuesAsString("path"));
+        assertEquals(List.of("a"), rest.get("changes").findValuesAsString("path"));
         assertTrue(rest.get("next").isNull());
         assertEquals(400, client.get("/api/v1/history?edits=yes").statusCode());
     }
@@ -97,7 +97,7 @@ class HistoryPagesTest {
             write("a", "text " + i);
 
             JsonNode newest = client.json("/history?path=a&limit=1").at("/changes/0");
-            assertEquals(i == 0 ? "create" : "write", newest.get("kind").asText());
+            assertEquals(i == 0 ? "create" : "write", newest.get("kind").asString());
             assertEquals(client.json("/tree").get("index"), newest.get("index"));
         }
     }
@@ -114,13 +114,13 @@ class HistoryPagesTest {
         // when
         JsonNode preview = restore(200, question.formatted(",\"dryRun\":true"));
         write("a", "newer\n");
-        String plan = ",\"plan\":\"" + preview.get("plan").asText() + "\"";
+        String plan = ",\"plan\":\"" + preview.get("plan").asString() + "\"";
         restore(409, question.formatted(plan));
         String between = client.get("/api/v1/file?path=a").body();
         restore(200, question.formatted(""));
 
         // then
-        assertEquals("removed", preview.at("/actions/0/difference/lines/0/kind").asText());
+        assertEquals("removed", preview.at("/actions/0/difference/lines/0/kind").asString());
         assertEquals("newer\n", between);
         assertEquals("old\n", client.get("/api/v1/file?path=a").body());
         assertEquals("new\n", client.get("/api/v1/file?path=a&at=" + later).body());
@@ -186,7 +186,7 @@ class HistoryPagesTest {
         // then
         List<Long> told = new ArrayList<>();
         for (JsonNode change : client.json("/history?since=" + start).get("changes")) {
-            if (change.get("path").asText().equals("a")) {
+            if (change.get("path").asString().equals("a")) {
                 told.add(0, change.get("index").asLong());
             }
         }
@@ -266,7 +266,7 @@ class HistoryPagesTest {
         // then
         JsonNode changes = client.json("/history?by=jpmxcfs-web").get("changes");
         assertFalse(changes.isEmpty());
-        assertEquals("a", changes.at("/0/path").asText());
+        assertEquals("a", changes.at("/0/path").asString());
         assertEquals(4_711, changes.at("/0/by/loginUid").asInt());
         assertEquals(changes, client.json("/history?by=4711").get("changes"));
         assertTrue(client.json("/history?by=nobody-like-that").get("changes").isEmpty());
@@ -283,7 +283,7 @@ class HistoryPagesTest {
     private JsonNode restore(int status, String question) throws Exception {
         HttpResponse<String> answer = client.send("POST", "/api/v1/restore", question);
         assertEquals(status, answer.statusCode(), answer::body);
-        return JsonMapper.builder().build().readTree(answer.body());
+        return JsonDefaults.builder().build().readTree(answer.body());
     }
 
     private static List<Long> indexes(JsonNode history) {

@@ -3,8 +3,6 @@ package org.jpmxcfs.fuse.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +40,7 @@ import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.http.page.WebServer;
 import org.jpmxcfs.fuse.proxmox.check.TreeCheck;
 import org.jpmxcfs.fuse.status.ChangeTimes;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Author;
@@ -49,6 +48,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.FreePort;
+import tools.jackson.databind.JsonNode;
 
 /** The page of a node that is not mounted, and a client of it. */
 final class ServedNode implements AutoCloseable {
@@ -171,7 +171,7 @@ final class ServedNode implements AutoCloseable {
         assertEquals(200, answer.statusCode(), answer::body);
         String cookie = answer.headers().firstValue("set-cookie").orElseThrow();
         String csrf =
-                JsonMapper.builder().build().readTree(answer.body()).get("csrfToken").asText();
+                JsonDefaults.builder().build().readTree(answer.body()).get("csrfToken").asString();
         return new Client("cookie", cookie.substring(0, cookie.indexOf(';')), csrf);
     }
 
@@ -295,7 +295,7 @@ final class ServedNode implements AutoCloseable {
         JsonNode json(String path) throws Exception {
             HttpResponse<String> answer = get("/api/v1" + path);
             assertEquals(200, answer.statusCode(), answer::body);
-            return JsonMapper.builder().build().readTree(answer.body());
+            return JsonDefaults.builder().build().readTree(answer.body());
         }
 
         HttpResponse<String> send(String method, String path, String body) throws Exception {

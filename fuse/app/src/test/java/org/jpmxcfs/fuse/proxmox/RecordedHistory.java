@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.proxmox;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jpmxcfs.fuse.status.JsonDefaults;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A recording of Proxmox's daemons, as the trees that its requests and tasks have left. */
 final class RecordedHistory {
@@ -22,7 +23,7 @@ final class RecordedHistory {
     private RecordedHistory() {}
 
     static List<Step> read(String name) throws IOException {
-        JsonMapper json = new JsonMapper();
+        JsonMapper json = JsonDefaults.builder().build();
         Map<String, String> tree = new TreeMap<>();
         List<Step> steps = new ArrayList<>();
         JsonNode last = json.nullNode();
@@ -31,16 +32,16 @@ final class RecordedHistory {
             JsonNode event = json.readTree(line);
             event.path("files")
                     .properties()
-                    .forEach(it -> tree.put(it.getKey(), it.getValue().asText()));
+                    .forEach(it -> tree.put(it.getKey(), it.getValue().asString()));
             Map<String, String> before = Map.copyOf(tree);
             if (event.has("text")) {
                 tree.put(
-                        event.path(event.has("save") ? "save" : "write").asText(),
-                        event.get("text").asText());
+                        event.path(event.has("save") ? "save" : "write").asString(),
+                        event.get("text").asString());
             } else if (event.has("move")) {
-                tree.put(event.get("to").asText(), tree.remove(event.get("move").asText()));
+                tree.put(event.get("to").asString(), tree.remove(event.get("move").asString()));
             } else if (event.has("delete")) {
-                tree.remove(event.get("delete").asText());
+                tree.remove(event.get("delete").asString());
             }
             tree.keySet().removeIf(path -> path.matches("priv/.*|.*\\.(key|pem)"));
             if (!tree.equals(before)) {
@@ -48,7 +49,7 @@ final class RecordedHistory {
                     steps.remove(steps.size() - 1);
                 }
                 last = event.path("by");
-                steps.add(new Step(last.path(5).asText(), new TreeMap<>(tree)));
+                steps.add(new Step(last.path(5).asString(), new TreeMap<>(tree)));
             }
         }
         return steps;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Compares the tab with the recorded answers of Proxmox VE 9.2. The recording has the files of a
@@ -73,7 +74,7 @@ class ProxmoxVerdictsTest {
 
     @BeforeEach
     void replay(@TempDir Path directory) throws IOException {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = JsonDefaults.builder().build();
         List<String> lines = Files.readAllLines(RECORDING);
         assertEquals(11, lines.size());
         history = TabStory.in(directory);

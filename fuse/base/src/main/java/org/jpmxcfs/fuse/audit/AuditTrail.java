@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +41,8 @@ import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.broadcast.StatusRefusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Continues the chain of hashes every ten minutes, in the background, and exchanges the newest

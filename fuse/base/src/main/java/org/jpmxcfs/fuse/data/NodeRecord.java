@@ -1,10 +1,6 @@
 package org.jpmxcfs.fuse.data;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -25,10 +21,15 @@ import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.data.NodeState.Configured;
 import org.jpmxcfs.fuse.data.NodeState.Joining;
 import org.jpmxcfs.fuse.data.NodeState.Member;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * What a node is, and what it has not ended yet: the file {@code node.json}, see {@code
@@ -53,7 +54,7 @@ public record NodeRecord(
             new NodeRecord(VERSION, new Configured(), false, null, null, null, List.of());
 
     private static final JsonMapper JSON =
-            JsonMapper.builder()
+            JsonDefaults.builder()
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(SerializationFeature.INDENT_OUTPUT)
                     .build();
@@ -114,7 +115,7 @@ public record NodeRecord(
             return JSON.readValue(bytes, type);
         } catch (NoSuchFileException none) {
             return otherwise;
-        } catch (JsonProcessingException damaged) {
+        } catch (JacksonException damaged) {
             throw new UserException(unreadable(file, damaged.getOriginalMessage()), damaged);
         }
     }

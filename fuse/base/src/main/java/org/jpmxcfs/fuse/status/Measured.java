@@ -1,9 +1,9 @@
 package org.jpmxcfs.fuse.status;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Declares the unit of a whole number in a record. In a tree of JSON it is a {@link Quantity}. */
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,15 +1,13 @@
 package org.jpmxcfs.fuse.status;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.ser.ContextualSerializer;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
-import java.io.IOException;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.TreeBuildingGenerator;
 
 /** A number in a tree of JSON that knows its unit. As text it is a number like any other. */
 public final class Quantity extends LongNode {
@@ -32,22 +30,21 @@ public final class Quantity extends LongNode {
     }
 
     /** Writes a component that is {@link Measured}. */
-    static final class Writer extends JsonSerializer<Number> implements ContextualSerializer {
+    static final class Writer extends ValueSerializer<Number> {
         private Unit unit; // null in the one from which Jackson makes those of the components
 
         @Override
-        public JsonSerializer<?> createContextual(
-                SerializerProvider provider, BeanProperty component) {
+        public ValueSerializer<?> createContextual(
+                SerializationContext context, BeanProperty component) {
             Writer writer = new Writer();
             writer.unit = component.getAnnotation(Measured.class).value();
             return writer;
         }
 
         @Override
-        public void serialize(Number number, JsonGenerator out, SerializerProvider provider)
-                throws IOException {
-            if (out instanceof TokenBuffer tree) {
-                tree.writeEmbeddedObject(new Quantity(number.longValue(), unit));
+        public void serialize(Number number, JsonGenerator out, SerializationContext context) {
+            if (out instanceof TreeBuildingGenerator tree) {
+                tree.writeTree(new Quantity(number.longValue(), unit));
             } else {
                 out.writeNumber(number.longValue());
             }

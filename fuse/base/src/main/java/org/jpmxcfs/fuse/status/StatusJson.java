@@ -2,57 +2,56 @@ package org.jpmxcfs.fuse.status;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jpmxcfs.log.chronicle.SystemError;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Records as JSON: a status, and the reports that nodes exchange. Each component is a field of the
  * same name. Unknown values are left out, and unknown fields are ignored. A list or map with a null
- * in it is refused.
+ * in it is refused. Malformed input causes a {@link MalformedJsonException}.
  */
 public final class StatusJson {
     private static final JsonMapper JSON =
-            JsonMapper.builder()
+            JsonDefaults.builder()
                     .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
-                    .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
-                    .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
-                    .defaultPropertyInclusion(
+                    .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+                    .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.FAIL))
+                    .changeDefaultPropertyInclusion(unused ->
                             JsonInclude.Value.construct(
                                     JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
-                    .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+                    .changeDefaultVisibility(visible ->
+                            visible.withIsGetterVisibility(JsonAutoDetect.Visibility.NONE))
                     .build();
 
     private StatusJson() {}
 
     /** A status, or a part of one, as JSON. */
     public static byte[] bytes(Record status) {
-        return write(status);
+        return JSON.writeValueAsBytes(status);
     }
 
     /** A JSON tree as one line without its end. */
     public static byte[] bytes(JsonNode json) {
-        return write(json);
+        return JSON.writeValueAsBytes(json);
     }
 
-    private static byte[] write(Object status) {
-        try {
-            return JSON.writeValueAsBytes(status);
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a record cannot be written", impossible);
-        }
+    /** A JSON tree as one line. Unlike {@code toString}, it takes any depth that can be parsed. */
+    public static String text(JsonNode json) {
+        return JSON.writeValueAsString(json);
     }
 
     /** A status as a JSON tree, to be shown field by field. */
@@ -91,7 +90,7 @@ public final class StatusJson {
 
     /** Reads what {@link #bytes} has written, maybe in another version. */
     public static <T extends Record> T read(byte[] json, Class<T> type) throws IOException {
-        T status = JSON.readValue(json, type);
+        T status = checked(() -> JSON.readValue(json, type));
         if (status == null) {
             throw new IOException("it says nothing");
         }
@@ -103,11 +102,32 @@ public final class StatusJson {
         if (!json.isObject()) {
             throw new IOException("an object is expected");
         }
-        return JSON.treeToValue(json, type);
+        return checked(() -> JSON.treeToValue(json, type));
     }
 
-    public static JsonNode parse(byte[] json) throws IOException {
-        return JSON.readTree(json);
+    public static JsonNode parse(byte[] json) throws MalformedJsonException {
+        return checked(() -> JSON.readTree(json));
+    }
+
+    public static JsonNode parse(String json) throws MalformedJsonException {
+        return checked(() -> JSON.readTree(json));
+    }
+
+    private static <T> T checked(Supplier<T> reading) throws MalformedJsonException {
+        try {
+            return reading.get();
+        } catch (JacksonException malformed) {
+            throw new MalformedJsonException(malformed);
+        }
+    }
+
+    /**
+     * Reads a flag that another program wrote: a boolean, an integer, or {@code true} or {@code
+     * false} in a string, with any white space around it.
+     */
+    public static boolean flag(JsonNode value, boolean otherwise) {
+        JsonNode trimmed = value.isString() ? StringNode.valueOf(value.asString().trim()) : value;
+        return trimmed.asBoolean(otherwise);
     }
 
     /** Reads what another program or an administrator may have changed; empty if it is damaged. */

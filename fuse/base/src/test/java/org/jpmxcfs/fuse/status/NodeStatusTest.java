@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,6 +20,7 @@ import org.jpmxcfs.fuse.status.NodeStatus.Tree;
 import org.jpmxcfs.fuse.status.OrderStatus.Cluster;
 import org.jpmxcfs.fuse.status.OrderStatus.Member;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class NodeStatusTest {
     @Test

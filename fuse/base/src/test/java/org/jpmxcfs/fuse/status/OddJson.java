@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,6 +7,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jpmxcfs.log.model.Names;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** JSON with a value of another type, which changes of single bytes hardly ever give. */
 public final class OddJson {
@@ -39,7 +39,7 @@ public final class OddJson {
 
     private static void addPlaces(JsonNode node, List<Consumer<JsonNode>> places) {
         if (node instanceof ObjectNode object) {
-            object.fieldNames().forEachRemaining(name -> places.add(to -> object.set(name, to)));
+            object.propertyNames().forEach(name -> places.add(to -> object.set(name, to)));
         } else if (node instanceof ArrayNode array && !array.isEmpty()) {
             places.add(to -> array.set(0, to));
         }

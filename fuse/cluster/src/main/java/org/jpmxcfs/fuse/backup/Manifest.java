@@ -1,14 +1,8 @@
 package org.jpmxcfs.fuse.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -18,8 +12,18 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The first file of an archive: where it is from, and what follows.
@@ -71,14 +75,27 @@ public record Manifest(
 
     private static final Pattern SUM = Pattern.compile("[0-9a-f]{64}");
     private static final JsonMapper JSON =
-            JsonMapper.builder()
+            JsonDefaults.builder()
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                    .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
-                    .defaultPropertyInclusion(
+                    .annotationIntrospector(new RequiredPrimitives())
+                    .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.FAIL))
+                    .changeDefaultPropertyInclusion(unused ->
                             JsonInclude.Value.construct(
                                     JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
                     .build();
+
+    /**
+     * A missing number is damage: as 0, it would restore a file for root or without permissions.
+     */
+    private static final class RequiredPrimitives extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
+            return member.getRawType().isPrimitive();
+        }
+    }
 
     /** How a node orders the changes of its tree. */
     public enum Kind {
@@ -140,11 +157,7 @@ public record Manifest(
     }
 
     byte[] toBytes() {
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(this);
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a record cannot be written", impossible);
-        }
+        return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(this);
     }
 
     /** The oldest format that has these files, so that earlier versions read what they can. */
@@ -162,12 +175,12 @@ public record Manifest(
 
     /** Reads the file; an {@link IOException} other than a {@link UserException} means damage. */
     static Manifest read(String origin, byte[] bytes) throws IOException {
-        JsonNode json = JSON.readTree(bytes);
-        int format = json.path("format").asInt();
+        JsonNode json = StatusJson.parse(bytes);
+        int format = json.path("format").asInt(0);
         if (format > FORMAT) {
             throw new UserException(
                     "%s: it is a backup by a newer version (format %d, written by jpmxcfs %s): use that version"
-                            .formatted(origin, format, json.path("program").asText("unknown")));
+                            .formatted(origin, format, json.path("program").asString("unknown")));
         }
         String damaged = "its " + NAME + " is damaged";
         try {
@@ -176,7 +189,7 @@ public record Manifest(
                 throw new IOException(damaged);
             }
             return manifest;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IOException(damaged, e);
         } catch (InvalidPathException e) {
             throw new IOException("a name in it is no path here: " + e.getReason(), e);

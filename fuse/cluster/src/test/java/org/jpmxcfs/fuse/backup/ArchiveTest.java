@@ -273,6 +273,15 @@ class ArchiveTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"\"mode\"", "\"owner\"", "\"format\"", "{"})
+    void shouldRefuseAManifestThatLacksANumberOrIsNoJson(String lost) {
+        String whole = Names.ofBytes(manifest(1).toBytes());
+        byte[] json = Names.toBytes(whole.replace(lost, "\"other\""));
+
+        assertThrows(IOException.class, () -> Manifest.read("archive", json));
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -12,6 +11,7 @@ import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** The one handler of each request. Any thread may ask, also several at once. */
 public final class Handlers {

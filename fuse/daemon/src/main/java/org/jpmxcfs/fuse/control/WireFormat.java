@@ -1,9 +1,6 @@
 package org.jpmxcfs.fuse.control;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -11,6 +8,9 @@ import java.util.Arrays;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Requests and replies as JSON, one line each.
@@ -50,7 +50,8 @@ final class WireFormat {
     }
 
     static String nameIn(JsonNode request) {
-        return request.path(REQUEST).asText();
+        JsonNode name = request.path(REQUEST);
+        return name.isNull() ? "null" : name.asString("");
     }
 
     static <Q extends Request<?>> Q decodeRequest(JsonNode json, Class<Q> type)

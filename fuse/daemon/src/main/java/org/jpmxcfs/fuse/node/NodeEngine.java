@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.node;
 
-import com.fasterxml.jackson.core.JacksonException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +34,7 @@ import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
+import org.jpmxcfs.fuse.status.MalformedJsonException;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
@@ -537,7 +537,7 @@ final class NodeEngine extends NodePart
                         storage.materializer());
         try {
             conversion.carryOut(new SwitchoverFiles(files).decision().orElseThrow(), null);
-        } catch (UserException | JacksonException e) {
+        } catch (UserException | MalformedJsonException e) {
             notices.accept(
                     "the engine switch cannot finish, and all changes are blocked until it does: "
                             + e.getMessage());

@@ -3,11 +3,11 @@ package org.jpmxcfs.fuse.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntSupplier;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -72,7 +72,7 @@ class GuestPropertiesLoadTest {
             IpcResponse answer = service.answer(root, message);
             assertEquals(
                     GUESTS / LOCKED_EACH,
-                    JsonMapper.builder().build().readTree(answer.data()).size());
+                    JsonDefaults.builder().build().readTree(answer.data()).size());
 
             // when
             double pass = shortestMillis(this::passOverAllBytes);

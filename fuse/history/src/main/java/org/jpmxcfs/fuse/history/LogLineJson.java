@@ -1,14 +1,14 @@
 package org.jpmxcfs.fuse.history;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.ipc.LogText;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Formats a line of the cluster log as a JSON object with the keys of {@code .clusterlog}, and

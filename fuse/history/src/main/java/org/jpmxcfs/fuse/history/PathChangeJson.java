@@ -1,13 +1,13 @@
 package org.jpmxcfs.fuse.history;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Formats a change of the tree as a JSON object, for commands and programs alike. */
 public final class PathChangeJson {

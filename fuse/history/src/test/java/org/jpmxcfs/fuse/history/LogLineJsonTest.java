@@ -24,6 +24,6 @@ class LogLineJsonTest {
 
     private static String shown(String text) {
         LogLine line = new LogLine(1, 1, 0, 6, 77, "node1", "root@pam", "pvedaemon", text);
-        return LogLineJson.withoutClient(line).get("msg").asText();
+        return LogLineJson.withoutClient(line).get("msg").asString();
     }
 }

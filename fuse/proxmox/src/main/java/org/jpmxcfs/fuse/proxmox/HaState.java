@@ -1,20 +1,20 @@
 package org.jpmxcfs.fuse.proxmox;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.status.MalformedJsonException;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.materializer.views.GuestPath;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** What HA keeps in {@code ha/manager_status}. An administrator can disarm it for some time. */
 public final class HaState {
     public static final String PATH = "ha/manager_status";
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final String DISARM = "disarm";
 
     private HaState() {}
@@ -25,17 +25,15 @@ public final class HaState {
      */
     public static boolean isDisarmed(SharedFiles tree) throws IOException {
         JsonNode disarm = read(tree).path(DISARM);
-        return disarm.path("state").asText().equals("disarmed")
-                && disarm.path("mode").asText().equals("ignore");
+        return disarm.path("state").asString("").equals("disarmed")
+                && disarm.path("mode").asString("").equals("ignore");
     }
 
     /** The part that does not depend on the nodes of the cluster; empty if there is none. */
     public static Optional<byte[]> withoutNodes(SharedFiles tree) throws IOException {
         JsonNode disarm = read(tree).path(DISARM);
-        JsonNode rest = MAPPER.createObjectNode().set(DISARM, disarm);
-        return disarm.isMissingNode()
-                ? Optional.empty()
-                : Optional.of(MAPPER.writeValueAsBytes(rest));
+        JsonNode rest = JsonNodeFactory.instance.objectNode().set(DISARM, disarm);
+        return disarm.isMissingNode() ? Optional.empty() : Optional.of(StatusJson.bytes(rest));
     }
 
     /**
@@ -43,16 +41,16 @@ public final class HaState {
      */
     public static boolean isRecovering(byte[] state, String manager, GuestPath guest) {
         try {
-            JsonNode all = MAPPER.readTree(state);
+            JsonNode all = StatusJson.parse(state);
             JsonNode service =
                     Stream.of("vm:", "ct:")
                             .map(kind -> all.path("service_status").path(kind + guest.id()))
                             .filter(JsonNode::isObject)
                             .findFirst()
-                            .orElseGet(MAPPER::missingNode);
-            return all.path("master_node").asText().equals(manager)
-                    && service.path("node").asText().equals(guest.node())
-                    && Set.of("fence", "recovery").contains(service.path("state").asText());
+                            .orElseGet(JsonNodeFactory.instance::missingNode);
+            return all.path("master_node").asString("").equals(manager)
+                    && service.path("node").asString("").equals(guest.node())
+                    && Set.of("fence", "recovery").contains(service.path("state").asString(""));
         } catch (IOException unreadable) {
             return false;
         }
@@ -60,9 +58,9 @@ public final class HaState {
 
     private static JsonNode read(SharedFiles tree) throws IOException {
         try {
-            return MAPPER.readTree(tree.read(PATH).orElse(new byte[0]));
-        } catch (JsonProcessingException unreadable) {
-            return MAPPER.createObjectNode(); // HA begins with a new one, too
+            return StatusJson.parse(tree.read(PATH).orElse(new byte[0]));
+        } catch (MalformedJsonException unreadable) {
+            return JsonNodeFactory.instance.objectNode(); // HA begins with a new one, too
         }
     }
 }

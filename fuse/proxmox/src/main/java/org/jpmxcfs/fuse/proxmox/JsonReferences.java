@@ -1,11 +1,5 @@
 package org.jpmxcfs.fuse.proxmox;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,8 +11,13 @@ import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.Reference.Target;
 import org.jpmxcfs.fuse.proxmox.References.Change;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
+import org.jpmxcfs.fuse.status.MalformedJsonException;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The names in JSON: in the expression of a matcher, and in the files of SDN, which are a copy of
@@ -34,28 +33,23 @@ public final class JsonReferences {
     public static final String ADDRESSES = "sdn/pve-ipam-state.json";
     public static final Set<String> PATHS = Set.of(APPLIED, ADDRESSES, "sdn/mac-cache.json");
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private JsonReferences() {}
 
     static byte[] change(String path, byte[] content, Change change) throws UserException {
         try {
-            JsonNode present = MAPPER.readTree(content);
+            JsonNode present = StatusJson.parse(content);
             JsonNode next = present.deepCopy();
             if (path.equals(APPLIED)) {
                 changeCopies(next, change);
             } else {
                 removeGone(next, change);
             }
-            return next.equals(present) ? content : MAPPER.writeValueAsBytes(next);
-        } catch (JsonProcessingException e) {
-            int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
+            return next.equals(present) ? content : StatusJson.bytes(next);
+        } catch (MalformedJsonException e) {
             throw new UserException(
                     "%s, line %d, is not JSON: restore it with 'jpmxcfs restore', then try this again"
-                            .formatted(path, line),
+                            .formatted(path, e.line()),
                     e);
-        } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 
@@ -67,24 +61,26 @@ public final class JsonReferences {
      */
     static Optional<String> changeExpression(String text, Change change) {
         try {
-            JsonNode present = MAPPER.readTree(Names.toText(text));
+            JsonNode present = StatusJson.parse(Names.toText(text));
             JsonNode next = present.deepCopy();
             next.findParents("match").forEach(test -> changeTest((ObjectNode) test, change));
             if (next.equals(present)) {
                 return Optional.of(text);
             }
-            return isFalse(next) ? Optional.empty() : Optional.of(Names.ofText(next.toString()));
-        } catch (JsonProcessingException notJson) {
+            return isFalse(next)
+                    ? Optional.empty()
+                    : Optional.of(Names.ofText(StatusJson.text(next)));
+        } catch (MalformedJsonException notJson) {
             return Optional.of(text);
         }
     }
 
     private static void changeTest(ObjectNode test, Change change) {
         if (!(test.get("match") instanceof ObjectNode match)
-                || !match.path("field").asText().equals("hostname")) {
+                || !match.path("field").asString("").equals("hostname")) {
             return;
         }
-        Matcher regex = EXACT_REGEX.matcher(match.path("regex").asText());
+        Matcher regex = EXACT_REGEX.matcher(match.path("regex").asString(""));
         boolean isGone = false;
         if (regex.matches()) {
             Optional<String> node = change.of(Target.NODE, regex.group(1));
@@ -93,8 +89,8 @@ public final class JsonReferences {
         } else if (match.get("values") instanceof ArrayNode present && !present.isEmpty()) {
             ArrayNode next = match.putArray("values");
             for (JsonNode value : present) {
-                if (value.isTextual() && HOST.matcher(value.asText()).matches()) {
-                    change.of(Target.NODE, value.asText()).ifPresent(next::add);
+                if (value.isString() && HOST.matcher(value.asString()).matches()) {
+                    change.of(Target.NODE, value.asString()).ifPresent(next::add);
                 } else {
                     next.add(value);
                 }
@@ -111,11 +107,11 @@ public final class JsonReferences {
         if (expression.size() != 1 || !expression.isObject()) {
             return false;
         }
-        String operator = expression.fieldNames().next();
+        String operator = expression.propertyNames().iterator().next();
         List<Boolean> areFalse = new ArrayList<>();
         expression.get(operator).forEach(operand -> areFalse.add(isFalse(operand)));
         return switch (operator) {
-            case "constant" -> !expression.get(operator).asBoolean(true);
+            case "constant" -> !StatusJson.flag(expression.get(operator), true);
             case "all-of" -> areFalse.contains(true);
             case "any-of", "one-of" -> !areFalse.contains(false);
             default -> false;
@@ -130,7 +126,7 @@ public final class JsonReferences {
 
     private static boolean isGone(String card, JsonNode address, Change change) {
         return change.of(Target.CARD, card.toLowerCase(Locale.ROOT)).isEmpty()
-                || change.of(Target.GUEST, address.path("vmid").asText()).isEmpty();
+                || change.of(Target.GUEST, text(address.path("vmid"))).isEmpty();
     }
 
     /** The field {@code zones.ids} has the sections of {@code sdn/zones.cfg}, and so on. */
@@ -155,7 +151,8 @@ public final class JsonReferences {
     }
 
     private static Section section(String id, JsonNode fields) {
-        String header = fields.path("type").asText("section") + ": " + id;
+        String header =
+                (fields.hasNonNull("type") ? text(fields.get("type")) : "section") + ": " + id;
         List<String> lines = new ArrayList<>(List.of(header));
         for (Map.Entry<String, JsonNode> field : fields.properties()) {
             for (String value : values(field.getValue())) {
@@ -168,19 +165,24 @@ public final class JsonReferences {
     private static List<String> values(JsonNode value) {
         List<String> values = new ArrayList<>();
         if (value.isArray()) {
-            value.forEach(item -> values.add(item.asText()));
+            value.forEach(item -> values.add(text(item)));
         } else if (value.isObject()) { // a set of nodes has them as its keys
-            values.add(String.join(",", (Iterable<String>) value::fieldNames));
+            values.add(String.join(",", value.propertyNames()));
         } else {
-            values.add(value.asText());
+            values.add(text(value));
         }
         return values;
     }
 
+    /** A value as in a section file; empty for an object or array. */
+    private static String text(JsonNode value) {
+        return value.isNull() ? "null" : value.asString("");
+    }
+
     private static ObjectNode fields(JsonNode present, Section from, Section to) {
-        ObjectNode next = present.deepCopy();
+        ObjectNode next = (ObjectNode) present.deepCopy();
         if (present.has("id")
-                && present.get("id").asText().equals(from.id())) { // a fabric's node repeats its id
+                && text(present.get("id")).equals(from.id())) { // a fabric's node repeats its id
             next.put("id", to.id());
         }
         for (String key : from.properties().keySet()) {
@@ -191,7 +193,7 @@ public final class JsonReferences {
             if (values.isEmpty()) {
                 next.remove(key);
             } else if (next.path(key).isArray()) {
-                next.set(key, MAPPER.valueToTree(values));
+                values.forEach(next.putArray(key)::add);
             } else if (next.path(key).isObject()) {
                 ObjectNode names = next.putObject(key);
                 SectionFile.items(values.get(0)).forEach(name -> names.put(name, 1));

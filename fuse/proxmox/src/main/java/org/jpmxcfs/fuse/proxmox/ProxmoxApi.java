@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.proxmox;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,9 +18,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.machine.ProgramRun;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Proxmox's API on this node, through its tool {@code pvesh}, which forwards a request to the node
@@ -30,7 +30,6 @@ import org.jpmxcfs.materializer.views.GuestPath;
  */
 public final class ProxmoxApi {
     private static final Path MOUNT_POINT = Path.of("/etc/pve");
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Runs a program as a transient service. What it leaves running, such as a helper, stays. */
     private static final List<String> AS_SERVICE =
@@ -87,7 +86,7 @@ public final class ProxmoxApi {
     /** Whether a guest runs; empty if its node does not answer. */
     public Optional<Boolean> isRunning(GuestPath guest) {
         return get(route(guest) + "/status/current")
-                .map(status -> !status.path("status").asText().equals("stopped"));
+                .map(status -> !status.path("status").asString("").equals("stopped"));
     }
 
     /** Whether a guest is known to run, and to have been started at or after a time. */
@@ -95,7 +94,7 @@ public final class ProxmoxApi {
         long ageSeconds = Duration.between(time, Instant.now()).toSeconds();
         return isRunning(guest).orElse(false)
                 && get(route(guest) + "/status/current")
-                        .filter(status -> status.path("uptime").asLong() <= ageSeconds)
+                        .filter(status -> status.path("uptime").asLong(0) <= ageSeconds)
                         .isPresent();
     }
 
@@ -103,7 +102,7 @@ public final class ProxmoxApi {
     public boolean lacksNode(String node) {
         List<JsonNode> nodes = nodes();
         return !nodes.isEmpty()
-                && nodes.stream().noneMatch(it -> it.path("name").asText().equals(node));
+                && nodes.stream().noneMatch(it -> it.path("name").asString("").equals(node));
     }
 
     /** Whether a storage answers on a node and lacks the volume, or this node lacks the path. */
@@ -118,7 +117,8 @@ public final class ProxmoxApi {
         String storage = volume.substring(0, volume.indexOf(':'));
         return get("/nodes/%s/storage/%s/content".formatted(node, storage))
                 .filter(JsonNode::isArray)
-                .map(content -> !content.findValuesAsText("volid").contains(volume))
+                .map(content -> content.findValues("volid"))
+                .map(ids -> ids.stream().noneMatch(id -> id.asString("").equals(volume)))
                 .orElse(false);
     }
 
@@ -154,7 +154,8 @@ public final class ProxmoxApi {
     private boolean isLocal(String node) {
         return nodes().stream()
                 .anyMatch(it ->
-                        it.path("local").asBoolean() && it.path("name").asText().equals(node));
+                        StatusJson.flag(it.path("local"), false)
+                                && it.path("name").asString("").equals(node));
     }
 
     private List<JsonNode> nodes() {
@@ -196,7 +197,7 @@ public final class ProxmoxApi {
             // Warnings come first.
             return lines.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(JSON.readTree(lines.get(lines.size() - 1)));
+                    : Optional.of(StatusJson.parse(lines.get(lines.size() - 1)));
         } catch (IOException unknown) {
             return Optional.empty();
         }

@@ -1,12 +1,5 @@
 package org.jpmxcfs.fuse.proxmox;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,8 +8,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** The files that hold the secrets of several owners, with an entry for each. */
 public enum SecretFile {
@@ -31,7 +32,7 @@ public enum SecretFile {
 
     private static final String USERS = "users";
     private static final JsonMapper JSON =
-            JsonMapper.builder()
+            JsonDefaults.builder()
                     .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .build();
@@ -85,7 +86,7 @@ public enum SecretFile {
             }
             boolean hasOnlyUsers = root.isObject() && root.size() == (root.has(USERS) ? 1 : 0);
             return hasOnlyUsers ? Optional.of(entries) : Optional.empty();
-        } catch (IOException olderFormat) {
+        } catch (JacksonException olderFormat) {
             return Optional.empty();
         }
     }

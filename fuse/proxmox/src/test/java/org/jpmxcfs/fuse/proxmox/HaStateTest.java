@@ -23,6 +23,7 @@ class HaStateTest {
                     {"disarm":{"state":"disarmed","mode":"freeze"}}                   | false | {"disarm":{"state":"disarmed","mode":"freeze"}}
                     {"disarm":{"state":"disarming","mode":"ignore"}}                  | false | {"disarm":{"state":"disarming","mode":"ignore"}}
                     {"master_node":"a"}                                               | false |
+                    {"disarm":{"state":["disarmed"]}}                                 | false | {"disarm":{"state":["disarmed"]}}
                     {"disarm":                                                        | false |
                     """)
     void shouldKnowWhetherHaIsDisarmedAndKeepOnlyThatForOtherNodes(

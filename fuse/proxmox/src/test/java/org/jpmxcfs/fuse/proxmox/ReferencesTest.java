@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.proxmox;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,11 +13,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.machine.KeptFiles;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -423,6 +426,30 @@ class ReferencesTest {
 
         assertTrue(shown.contains("password **********") && shown.contains("priv/auth"), shown);
         assertFalse(shown.contains("made-up"), shown);
+    }
+
+    @Test
+    void shouldNameTheLineThatIsNotJson() throws IOException {
+        Files.writeString(tree.resolve("sdn/.running-config"), "{\n\"zones\":\n?}");
+
+        UserException refused = assertThrows(UserException.class, this::rename);
+
+        assertTrue(refused.getMessage().contains("line 3, is not JSON"), refused.getMessage());
+    }
+
+    @Test
+    void shouldKeepJsonWithObjectsInPlaceOfNames() throws IOException {
+        byte[] json =
+                Names.toBytes(
+                        """
+                        {"zones":{"ids":{"z":{"type":{},"nodes":[{}],"vmid":[],"match":{"field":[]}}}}}
+                        """);
+        References.Change none = References.Change.without(Set.of());
+        String text = Names.ofBytes(json);
+
+        assertArrayEquals(json, JsonReferences.change("sdn/.running-config", json, none));
+        assertArrayEquals(json, JsonReferences.change(JsonReferences.ADDRESSES, json, none));
+        assertEquals(Optional.of(text), JsonReferences.changeExpression(text, none));
     }
 
     @Test

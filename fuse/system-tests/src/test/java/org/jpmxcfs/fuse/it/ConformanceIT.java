@@ -3,8 +3,6 @@ package org.jpmxcfs.fuse.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,11 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The cases recorded from the original, against a mount of ours. Where the original has a defect
@@ -157,12 +158,12 @@ class ConformanceIT {
     }
 
     private static void replace(List<String> lines, Path differences) throws IOException {
-        JsonMapper json = JsonMapper.builder().build();
+        JsonMapper json = JsonDefaults.builder().build();
         for (String line : Files.readAllLines(differences)) {
             JsonNode step = json.readTree(line);
             String start =
                     "{\"case\": \"%s\", \"step\": %d,"
-                            .formatted(step.get("case").asText(), step.get("step").asInt());
+                            .formatted(step.get("case").asString(), step.get("step").asInt());
             assertTrue(lines.removeIf(recorded -> recorded.startsWith(start)), start);
             lines.add(line);
         }
@@ -175,10 +176,10 @@ class ConformanceIT {
     /** Case and step with the result, in the order of the file. */
     private static Map<String, JsonNode> results(Path file) throws IOException {
         Map<String, JsonNode> results = new LinkedHashMap<>();
-        JsonMapper json = JsonMapper.builder().build();
+        JsonMapper json = JsonDefaults.builder().build();
         for (String line : Files.readAllLines(file)) {
             JsonNode step = json.readTree(line);
-            String name = step.get("case").asText() + " step " + step.get("step").asInt();
+            String name = step.get("case").asString() + " step " + step.get("step").asInt();
             results.put(name, step.get("result"));
         }
         return results;

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.Flock;
@@ -158,7 +158,7 @@ class FamiliarIT {
         assertTrue(refused.err().contains("--move-stray"), refused::toString);
         assertFalse(Files.exists(daemon.mount("nodes")));
         String list = daemon.runOnData("stray", "list", "--json").requireSuccess().out();
-        String find = JsonMapper.builder().build().readTree(list).path("found").asText();
+        String find = JsonDefaults.builder().build().readTree(list).path("found").asString();
         Files.writeString(daemon.mount("differs"), "ours");
 
         CommandRun take = daemon.runOnData("stray", "take", find, "--mount=" + daemon.mount());

@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -17,11 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** From a tarball to the package and back, under systemd: the version installed last runs. */
 @Timeout(1_800)
 class InstalledVersionIT {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final JsonMapper JSON = JsonDefaults.builder().build();
     private static final String OLD = "0.9.0";
     private static final String PACKAGE = "/usr/bin/jpmxcfs";
     private static final String TARBALL = "/opt/app/bin/jpmxcfs";
@@ -83,7 +84,7 @@ class InstalledVersionIT {
 
         // when, then: between the two steps of an upgrade
         system.sh("dpkg --unpack /shared/newer.deb");
-        assertEquals(NewerPackage.VERSION, serviceStatus().path("nextVersion").asText());
+        assertEquals(NewerPackage.VERSION, serviceStatus().path("nextVersion").asString());
         String remark = "(?s)OK: .* installed 2.0.0: run 'systemctl restart jpmxcfs'.*";
         Until.holds("a remark", () -> system.run("jpmxcfs", "health").out().matches(remark));
 
@@ -123,7 +124,7 @@ class InstalledVersionIT {
         // when, then: a downgrade is left to the administrator
         assertSays("Downgrade", TARBALL + " service install");
         assertServiceRuns(PACKAGE, packaged);
-        assertEquals(COPY, serviceStatus().path("nextProgram").asText());
+        assertEquals(COPY, serviceStatus().path("nextProgram").asString());
 
         // when, then
         system.sh("echo 1.5.0 >/opt/app/version && %s service install".formatted(TARBALL));
@@ -177,8 +178,8 @@ class InstalledVersionIT {
 
     private void assertServiceRuns(String program, String version) throws IOException {
         JsonNode status = serviceStatus();
-        assertEquals(program, status.path("program").asText(), status::toString);
-        assertEquals(version, status.path("version").asText(), status::toString);
+        assertEquals(program, status.path("program").asString(), status::toString);
+        assertEquals(version, status.path("version").asString(), status::toString);
     }
 
     private JsonNode serviceStatus() throws IOException {
@@ -187,6 +188,6 @@ class InstalledVersionIT {
 
     private String observerVersion() throws IOException {
         String status = system.sh("jpmxcfs status /etc/pve --json");
-        return JSON.readTree(status).path("version").asText();
+        return JSON.readTree(status).path("version").asString();
     }
 }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -15,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.ToIntFunction;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.ipc.qb.AsUser;
 import org.jpmxcfs.transport.ipc.qb.QbClient;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
 
 /** What a client on the real libqb sees of a mounted node. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -118,9 +118,9 @@ class IpcIT {
         Files.writeString(node.mount("priv/token.cfg"), "root@pam!a 1-2\nroot@pam!b 3-4\n");
         try (QbClient client = ServingNode.connect()) {
             JsonNode one = json(done(client.ask(Messages.property(200, "lock"))));
-            assertEquals("backup", one.at("/200/lock").asText());
+            assertEquals("backup", one.at("/200/lock").asString());
             JsonNode all = json(done(client.ask(Messages.properties(0, "lock", "cores"))));
-            assertEquals("backup", all.at("/200/lock").asText());
+            assertEquals("backup", all.at("/200/lock").asString());
             assertEquals(ENOENT, client.ask(Messages.property(201, "lock")).error());
 
             done(client.ask(Messages.verifyToken("root@pam!b 3-4")));
@@ -225,6 +225,6 @@ class IpcIT {
     }
 
     static JsonNode json(byte[] text) throws IOException {
-        return JsonMapper.builder().build().readTree(text);
+        return JsonDefaults.builder().build().readTree(text);
     }
 }

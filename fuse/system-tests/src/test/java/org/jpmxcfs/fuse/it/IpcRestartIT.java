@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +20,7 @@ import org.jpmxcfs.transport.ipc.qb.QbClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What local clients find after their node was stopped or killed. */
 class IpcRestartIT {
@@ -71,8 +71,8 @@ class IpcRestartIT {
                     IpcIT.json(IpcIT.done(client.ask(Messages.readLog(10, "root@pam"))))
                             .get("data");
             assertEquals(2, lines.size(), lines::toString);
-            assertEquals("second ?", lines.get(0).get("msg").asText());
-            assertEquals("first", lines.get(1).get("msg").asText());
+            assertEquals("second ?", lines.get(0).get("msg").asString());
+            assertEquals("first", lines.get(1).get("msg").asString());
             assertEquals(ProcessHandle.current().pid(), lines.get(1).get("pid").asLong());
             JsonNode all = IpcIT.json(Files.readAllBytes(node.mount(".clusterlog"))).get("data");
             assertEquals(2 + 3, all.size(), all::toString); // three starts

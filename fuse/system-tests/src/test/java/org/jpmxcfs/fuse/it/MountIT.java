@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -25,6 +23,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.it.cluster.Writes;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 /** One node from its start to its stop, as people and programs meet it. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -316,12 +316,12 @@ class MountIT {
     }
 
     private JsonNode builtIn(String name) throws IOException {
-        return JsonMapper.builder().build().readTree(Files.readAllBytes(daemon.mount(name)));
+        return JsonDefaults.builder().build().readTree(Files.readAllBytes(daemon.mount(name)));
     }
 
     private long lastOfJournal() throws IOException {
         String stat = daemon.runOnData("journal", "stat", "--json").requireSuccess().out();
-        return JsonMapper.builder().build().readTree(stat).get("lastIndex").asLong();
+        return JsonDefaults.builder().build().readTree(stat).get("lastIndex").asLong();
     }
 
     private Path createFiles(String name, int count) throws IOException {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An observer beside the original, whose program the variable {@code JPMXCFS_PEER} names.
@@ -113,9 +113,9 @@ class ObserverIT {
         int gaps = 0;
         Map<String, Integer> named = new TreeMap<>();
         for (JsonNode change : history) {
-            String path = change.path("path").asText();
-            String program = change.path("by").path("program").asText();
-            gaps += change.path("kind").asText().equals("takeover") ? 1 : 0;
+            String path = change.path("path").asString();
+            String program = change.path("by").path("program").asString();
+            gaps += change.path("kind").asString().equals("takeover") ? 1 : 0;
             assertTrue(program.isEmpty() || path.startsWith(program), change::toString);
             named.merge(program, 1, Integer::sum);
         }
@@ -255,7 +255,7 @@ class ObserverIT {
         List<JsonNode> history = machine.history("/");
         assertEquals(3, history.size(), history::toString);
         for (JsonNode change : history) {
-            assertEquals("jpmxcfs", change.path("by").path("program").asText(), change::toString);
+            assertEquals("jpmxcfs", change.path("by").path("program").asString(), change::toString);
         }
         observer.destroy();
         assertEquals(0, observer.waitFor());

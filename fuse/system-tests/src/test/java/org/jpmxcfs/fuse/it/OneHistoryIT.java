@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -34,6 +32,7 @@ import org.jpmxcfs.fuse.history.mail.SentMail;
 import org.jpmxcfs.fuse.history.syslog.LogServer;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.it.RandomGuests.Row;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.tab.TabBlame;
 import org.jpmxcfs.fuse.tab.TabChanges;
 import org.jpmxcfs.fuse.tab.TabQuery;
@@ -43,12 +42,14 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.transport.FreePort;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Every interface shows the same changes, authors and guests of a random history. */
 class OneHistoryIT {
     private static final int ACTIONS = 40;
     private static final String SECRET = "made-up-4711";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonDefaults.builder().build();
 
     /** A line of {@code history}, {@code watch} and the mail. */
     private static final Pattern LINE =
@@ -182,10 +183,10 @@ class OneHistoryIT {
         for (String line :
                 daemon.runOnData("history", "--json", "--objects").out().lines().toList()) {
             JsonNode change = JSON.readTree(line);
-            String user = change.at("/by/user").asText();
+            String user = change.at("/by/user").asString();
             String program =
                     change.at("/by/apiUser").isMissingNode()
-                            ? " (%s)".formatted(change.at("/by/program").asText())
+                            ? " (%s)".formatted(change.at("/by/program").asString())
                             : "";
             addGuests(change, user + program, rows);
         }
@@ -195,7 +196,7 @@ class OneHistoryIT {
     private List<Row> ofWebUi() throws Exception {
         List<Row> rows = new ArrayList<>();
         for (JsonNode change : JSON.readTree(get("changes?limit=500")).get("changes")) {
-            addGuests(change, change.get("author").asText(), rows);
+            addGuests(change, change.get("author").asString(), rows);
         }
         Collections.reverse(rows);
         return rows;
@@ -203,9 +204,12 @@ class OneHistoryIT {
 
     private static void addGuests(JsonNode change, String author, List<Row> rows) {
         for (JsonNode line : change.get("summary")) {
-            if (line.get("object").asText().startsWith("vm ")) {
+            if (line.get("object").asString().startsWith("vm ")) {
                 rows.add(
-                        new Row(change.get("index").asLong(), author, line.get("object").asText()));
+                        new Row(
+                                change.get("index").asLong(),
+                                author,
+                                line.get("object").asString()));
             }
         }
     }
@@ -270,7 +274,7 @@ class OneHistoryIT {
     private void assertGuestsOfReleasedRoute() throws Exception {
         Map<Long, String> names = new HashMap<>();
         for (JsonNode step : JSON.readTree(get("history?limit=500")).get("changes")) {
-            names.put(step.get("index").asLong(), step.path("guestName").asText());
+            names.put(step.get("index").asLong(), step.path("guestName").asString());
         }
         for (Row row : expected) {
             assertTrue(

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,6 +18,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.Prerequisites;
@@ -27,6 +26,7 @@ import org.jpmxcfs.log.util.ShellWord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What {@code jpmxcfs package} writes. The Debian package is installed below a directory of its own
@@ -264,10 +264,11 @@ class PackageIT {
     }
 
     private static void requireEachLibraryInTheBillOfMaterials(Path unpacked) throws IOException {
-        JsonNode bill = new ObjectMapper().readTree(unpacked.resolve("sbom.cdx.json").toFile());
+        JsonNode bill =
+                JsonDefaults.builder().build().readTree(unpacked.resolve("sbom.cdx.json").toFile());
         Set<String> listed = new TreeSet<>();
         for (JsonNode library : bill.get("components")) {
-            listed.add(library.get("name").asText() + "-" + library.get("version").asText());
+            listed.add(library.get("name").asString() + "-" + library.get("version").asString());
         }
         Set<String> shipped = new TreeSet<>();
         for (Path jar : filesBelow(unpacked.resolve("lib"))) {

@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** An observer beside a {@link RecordedPmxcfs}. */
 class RecordedObserverIT {
@@ -89,7 +89,7 @@ class RecordedObserverIT {
         Process observer = machine.observe("--web=127.0.0.1:5411", "--metrics=127.0.0.1:5412");
         replay("1-create");
         machine.awaitRecorded();
-        String change = machine.history("100").get(0).path("index").asText();
+        String change = machine.history("100").get(0).path("index").asString();
 
         // when
         Process hung = hangMount();
@@ -211,7 +211,7 @@ class RecordedObserverIT {
     }
 
     private static List<String> kinds(List<JsonNode> changes) {
-        return changes.stream().map(change -> change.path("kind").asText()).toList();
+        return changes.stream().map(change -> change.path("kind").asString()).toList();
     }
 
     private long gapCount() throws IOException {

@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.it;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -10,6 +8,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.status.JsonDefaults;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A database that the original wrote, and what a mount shows for it. */
 final class RecordedTree {
@@ -28,19 +29,19 @@ final class RecordedTree {
     /** What the original showed: path, then type, mode, size, time of change and hash. */
     static SortedMap<String, String> recorded() throws IOException {
         SortedMap<String, String> lines = new TreeMap<>();
-        JsonMapper json = JsonMapper.builder().build();
+        JsonMapper json = JsonDefaults.builder().build();
         for (String line : Files.readAllLines(SHOWN)) {
             JsonNode entry = json.readTree(line);
-            boolean isDirectory = entry.get("type").asText().equals("dir");
+            boolean isDirectory = entry.get("type").asString().equals("dir");
             lines.put(
-                    entry.get("path").asText(),
+                    entry.get("path").asString(),
                     "%s %s %d %d %s"
                             .formatted(
-                                    entry.get("type").asText(),
-                                    entry.get("mode").asText(),
+                                    entry.get("type").asString(),
+                                    entry.get("mode").asString(),
                                     isDirectory ? 0 : entry.get("size").asInt(),
                                     entry.get("mtime").asLong(),
-                                    entry.path("sha256").asText("-")));
+                                    entry.path("sha256").asString("-")));
         }
         return lines;
     }

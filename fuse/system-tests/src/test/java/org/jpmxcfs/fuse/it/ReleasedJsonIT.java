@@ -4,9 +4,6 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,11 +21,15 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.transport.FreePort;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The JSON of commands and routes keeps the fields of the released version, each with its type.
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Test;
 class ReleasedJsonIT {
     private static final Path RELEASED = Path.of("src/test/resources/released/json.txt");
     private static final String MEMBER = "member$ ";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonDefaults.builder().build();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"[^\"]*\"");
@@ -224,7 +225,7 @@ class ReleasedJsonIT {
         task(node, "101", "sed -i s/512/1024/ nodes/node1/qemu-server/101.conf");
         task(node, "102", "echo 'keyboard: fr' >datacenter.cfg");
         String index =
-                JSON.readTree(printed(node, "status MOUNT")).at("/tree/appliedIndex").asText();
+                JSON.readTree(printed(node, "status MOUNT")).at("/tree/appliedIndex").asString();
         Files.writeString(node.mount("notes.json"), "{\"content\": \"text\"}\n");
         task(node, "103", "echo 'bwlimit: 1' >vzdump.conf");
         Files.writeString(node.mount("vzdump.conf"), "bwlimit: 2\n"); // undo skips that task

@@ -1,9 +1,6 @@
 package org.jpmxcfs.transport.raft.node;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +12,13 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.transport.raft.core.LogOutline;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The file {@code mark.json} of a member: the position after which its journal begins, and
@@ -28,10 +32,21 @@ public final class MarkFile {
     private static final SnapshotMetadata NO_ENTRIES = new SnapshotMetadata(0, 0, List.of());
 
     private static final JsonMapper MAPPER =
-            JsonMapper.builder()
+            JsonMapper.builderWithJackson2Defaults()
                     .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .annotationIntrospector(new RequiredPrimitives())
                     .enable(SerializationFeature.INDENT_OUTPUT)
                     .build();
+
+    /** A missing number or flag is damage: a default could repeat a request or trust a newcomer. */
+    private static final class RequiredPrimitives extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
+            return member.getRawType().isPrimitive();
+        }
+    }
 
     /**
      * What the file holds.
@@ -105,7 +120,7 @@ public final class MarkFile {
                                 + " is not supported");
             }
             return new MarkFile(file, content);
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             throw new IOException(
                     "%s cannot be read (%s); restore it from a backup that matches the current journal exactly, or remove this node from the cluster, rename %s, and let it join again with --replace"
                             .formatted(file, firstLine(e), file.getParent()),
@@ -284,7 +299,7 @@ public final class MarkFile {
         content = next;
     }
 
-    private static String firstLine(IOException e) {
+    private static String firstLine(Exception e) {
         String message = String.valueOf(e.getMessage());
         return message.lines().findFirst().orElse(message);
     }

@@ -1,7 +1,5 @@
 package org.jpmxcfs.transport.raft.node;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,6 +15,9 @@ import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Detects that the data directory of a member is an older copy. Such a member has forgotten votes
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RollbackDetector {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);
-    private static final JsonMapper MAPPER = new JsonMapper();
+    private static final JsonMapper MAPPER = JsonMapper.builderWithJackson2Defaults().build();
 
     private static final int TERM = 0;
     private static final int VOTE = TERM + Long.BYTES;
@@ -171,6 +172,8 @@ public final class RollbackDetector {
     private static Note readFromDisk(Path onDisk) throws IOException {
         try {
             return Files.exists(onDisk) ? MAPPER.readValue(onDisk.toFile(), Note.class) : null;
+        } catch (JacksonIOException unreadable) {
+            throw unreadable.getCause();
         } catch (JacksonException damaged) {
             return UNKNOWN;
         }

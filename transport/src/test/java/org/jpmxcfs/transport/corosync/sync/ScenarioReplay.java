@@ -1,6 +1,5 @@
 package org.jpmxcfs.transport.corosync.sync;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.jpmxcfs.transport.corosync.wire.FileChange;
 import org.jpmxcfs.transport.corosync.wire.GroupMember;
 import org.jpmxcfs.transport.corosync.wire.MessageType;
 import org.jpmxcfs.transport.corosync.wire.WireRow;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What one real daemon received, given to a group with a tree in memory; beside it, what the daemon
@@ -67,7 +67,7 @@ final class ScenarioReplay {
     }
 
     private static boolean isOfTheTree(JsonNode line) {
-        boolean isOther = line.has("group") && !line.get("group").asText().equals(FileGroup.NAME);
+        boolean isOther = line.has("group") && !line.get("group").asString().equals(FileGroup.NAME);
         return line.has("ev") && !isOther;
     }
 
@@ -90,7 +90,7 @@ final class ScenarioReplay {
                                     row.get("mtime").asLong(),
                                     data.length,
                                     (byte) row.get("type").asInt(),
-                                    Names.ofText(row.get("name").asText()),
+                                    Names.ofText(row.get("name").asString()),
                                     data));
         }
         return rows;
@@ -101,7 +101,7 @@ final class ScenarioReplay {
             return new byte[Math.min(SIZE_LIMIT, row.get("zeros").asInt())];
         }
         boolean hasData = row.has("data") && !row.get("data").isNull();
-        return hasData ? HexFormat.of().parseHex(row.get("data").asText()) : new byte[0];
+        return hasData ? HexFormat.of().parseHex(row.get("data").asString()) : new byte[0];
     }
 
     /** Plays all events. */
@@ -110,7 +110,7 @@ final class ScenarioReplay {
             return;
         }
         boolean isJustStarted =
-                events.stream().limit(3).anyMatch(e -> e.get("ev").asText().equals("join"));
+                events.stream().limit(3).anyMatch(e -> e.get("ev").asString().equals("join"));
         if (!isJustStarted) {
             beginInTheMidst();
         }
@@ -122,7 +122,7 @@ final class ScenarioReplay {
         now = moment(events.get(0));
         List<GroupMember> members = new ArrayList<>(List.of(self));
         for (JsonNode event : events) {
-            if (event.get("ev").asText().equals("confchg")) {
+            if (event.get("ev").asString().equals("confchg")) {
                 break;
             }
             if (event.has("from") && !members.contains(peer(event.get("from")))) {
@@ -154,7 +154,7 @@ final class ScenarioReplay {
 
     private long firstCount(GroupMember self) {
         for (JsonNode event : events) {
-            boolean isOwn = event.get("ev").asText().equals("mcast");
+            boolean isOwn = event.get("ev").asString().equals("mcast");
             if (isOwn && envelope(event).type() == MessageType.NORMAL) {
                 return envelope(event).count();
             }
@@ -188,7 +188,7 @@ final class ScenarioReplay {
 
     private void play(JsonNode event) {
         now = moment(event);
-        switch (event.get("ev").asText()) {
+        switch (event.get("ev").asString()) {
             case "join" -> join(event);
             case "confchg" -> membersChanged(event);
             case "deliver" -> delivered(event);
@@ -253,7 +253,7 @@ final class ScenarioReplay {
     static StepTime moment(JsonNode event) {
         double seconds = event.get("t").asDouble();
         long headerSeconds = (long) seconds;
-        if (event.get("ev").asText().equals("mcast")) {
+        if (event.get("ev").asString().equals("mcast")) {
             headerSeconds = Integer.toUnsignedLong(envelope(event).seconds());
         }
         return new StepTime((long) (seconds * 1e9), headerSeconds);

@@ -1,6 +1,5 @@
 package org.jpmxcfs.transport.corosync.sync;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +12,7 @@ import org.jpmxcfs.transport.corosync.Recording;
 import org.jpmxcfs.transport.corosync.wire.GroupMember;
 import org.jpmxcfs.transport.corosync.wire.StatusMessage;
 import org.jpmxcfs.transport.corosync.wire.WireLogLine;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What one real daemon received in the status group, given to a group of ours; beside it, what the
@@ -37,7 +37,7 @@ final class StatusReplay implements StatusEffects {
         node = lines.get(0).get("node").asInt();
         group = new StatusGroup("node" + node);
         for (JsonNode line : lines) {
-            if (line.has("group") && line.get("group").asText().equals(StatusGroup.NAME)) {
+            if (line.has("group") && line.get("group").asString().equals(StatusGroup.NAME)) {
                 events.add(line);
             }
         }
@@ -62,13 +62,13 @@ final class StatusReplay implements StatusEffects {
         step(g -> g.changeMembers(List.of(self), List.of(self)));
         boolean hasState = false;
         for (JsonNode event : events) {
-            if (event.get("ev").asText().equals("mcast")) {
+            if (event.get("ev").asString().equals("mcast")) {
                 hasState = prime(message(event), hasState);
             }
         }
         sent.clear();
         received.clear();
-        isJoined = events.stream().noneMatch(e -> e.get("ev").asText().equals("join"));
+        isJoined = events.stream().noneMatch(e -> e.get("ev").asString().equals("join"));
     }
 
     private boolean prime(StatusMessage message, boolean hasState) {
@@ -87,7 +87,7 @@ final class StatusReplay implements StatusEffects {
     }
 
     private void play(JsonNode event) {
-        switch (event.get("ev").asText()) {
+        switch (event.get("ev").asString()) {
             case "join" -> {
                 if (event.get("rc").asInt() == 1) {
                     step(g -> g.join(new GroupMember(node, event.get("pid").asInt())));

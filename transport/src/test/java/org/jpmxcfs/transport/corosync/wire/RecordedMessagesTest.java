@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +12,7 @@ import org.jpmxcfs.transport.corosync.Recording;
 import org.jpmxcfs.transport.corosync.sync.FileGroup;
 import org.jpmxcfs.transport.corosync.sync.StatusGroup;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Every kind of message that real daemons have sent. */
 class RecordedMessagesTest {
@@ -24,13 +24,13 @@ class RecordedMessagesTest {
     void shouldDecodeAndEncodeEveryRecordedMessageOfTheTree() throws MalformedException {
         Set<String> kinds = new HashSet<>();
         for (JsonNode message : recorded) {
-            if (message.get("group").asText().equals(FileGroup.NAME)) {
+            if (message.get("group").asString().equals(FileGroup.NAME)) {
                 byte[] bytes = Recording.bytes(message);
 
                 DcdbMessage decoded = DcdbMessage.decode(bytes);
 
                 assertArrayEquals(bytes, decoded.encode(), () -> "" + decoded);
-                kinds.add(message.get("kind").asText());
+                kinds.add(message.get("kind").asString());
             }
         }
         assertTrue(kinds.size() >= 14, () -> "few kinds: " + kinds);
@@ -40,7 +40,7 @@ class RecordedMessagesTest {
     void shouldDecodeAndEncodeEveryRecordedStatusMessage() throws MalformedException {
         Set<String> kinds = new HashSet<>();
         for (JsonNode message : recorded) {
-            if (message.get("group").asText().equals(StatusGroup.NAME)) {
+            if (message.get("group").asString().equals(StatusGroup.NAME)) {
                 byte[] bytes = Recording.bytes(message);
                 StatusMessage decoded = StatusMessage.decode(bytes);
 
@@ -49,7 +49,7 @@ class RecordedMessagesTest {
                 }
 
                 assertArrayEquals(bytes, decoded.encode(), () -> "" + decoded);
-                kinds.add(message.get("kind").asText());
+                kinds.add(message.get("kind").asString());
             }
         }
         assertEquals(4, kinds.size(), () -> "kinds: " + kinds);

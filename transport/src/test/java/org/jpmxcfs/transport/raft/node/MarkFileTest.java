@@ -21,6 +21,8 @@ import org.jpmxcfs.transport.raft.core.LogOutline;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that starts after a crash at each point of an installation. */
 class MarkFileTest {
@@ -49,6 +51,16 @@ class MarkFileTest {
 
         assertEquals(8, replayTo);
         assertEquals(10, journal.lastIndex());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"newcomer\" : false,", "\"term\" : 0,", "{"})
+    void shouldRefuseAFileThatLacksAPart(String part) throws IOException {
+        Files.writeString(file, Files.readString(file).replace(part, ""));
+
+        IOException refusal = assertThrows(IOException.class, () -> MarkFile.open(file));
+
+        assertTrue(refusal.getMessage().contains("restore it from a backup"), refusal.getMessage());
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.raft.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -91,6 +92,15 @@ class RollbackDetectorTest {
         Files.delete(inMemory());
 
         assertTrue(open(journal(VOTE, 10)).isDoubtful());
+    }
+
+    @Test
+    void shouldFailWhereTheNoteCannotBeOpened() throws IOException {
+        Files.delete(inMemory());
+        Files.delete(onDisk());
+        Files.createDirectory(onDisk());
+
+        assertThrows(IOException.class, () -> open(journal(VOTE, 10)));
     }
 
     /** Otherwise the member could not start. */

@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.cli.commands;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +45,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(
         name = "watch",
@@ -292,8 +292,8 @@ public final class WatchCommand extends PrintingCommand {
                                 .formatted(
                                         status,
                                         newest.get("index"),
-                                        newest.get("kind").asText(),
-                                        newest.get("path").asText()));
+                                        newest.get("kind").asString(),
+                                        newest.get("path").asString()));
             }
         } finally {
             process.destroy();
@@ -307,7 +307,7 @@ public final class WatchCommand extends PrintingCommand {
                 putAll(field.getValue(), environment);
             } else if (!field.getValue().isNull()) {
                 String name = field.getKey().replaceAll("([A-Z])", "_$1").toUpperCase(Locale.ROOT);
-                environment.put(PREFIX + name, field.getValue().asText());
+                environment.put(PREFIX + name, field.getValue().asString(""));
             }
         }
     }

@@ -1,12 +1,12 @@
 package org.jpmxcfs.fuse.cli.options;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.List;
 import org.jpmxcfs.fuse.status.StatusJson;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 public final class JsonOption {
     @Option(names = "--json", description = "Print JSON, for programs.")

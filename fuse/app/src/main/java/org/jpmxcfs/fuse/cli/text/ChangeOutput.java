@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.cli.text;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,6 +14,7 @@ import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints changes of the tree: a JSON object each for programs, or a table of steps. */
 public final class ChangeOutput {

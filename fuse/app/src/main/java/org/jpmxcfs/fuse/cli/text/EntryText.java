@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.cli.text;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -20,6 +17,9 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.history.LateAuthor;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Formats an entry of the journal, as a line for people or as JSON. Contents are left out. */
 public final class EntryText {
@@ -69,7 +69,7 @@ public final class EntryText {
                         TIME.format(Instant.ofEpochMilli(entry.timeMillis()).atZone(zone)),
                         authors.withProcess(entry.by()),
                         Integer.toUnsignedString(entry.origin()),
-                        mutation.get("kind").asText(),
+                        mutation.get("kind").asString(),
                         what(mutation));
         return refusal == null ? line : line + "  (refused: " + text(refusal) + ")";
     }
@@ -83,7 +83,7 @@ public final class EntryText {
             if (name.equals("to")) {
                 fields.add("to " + place(mutation, name));
             } else if (!NOT_NAMED.contains(name)) {
-                fields.add(name + " " + (value.isValueNode() ? value.asText() : value));
+                fields.add(name + " " + (value.isValueNode() ? value.asString() : value));
             }
         }
         String place = mutation.has("path") ? place(mutation, "path") + "  " : "";
@@ -92,12 +92,12 @@ public final class EntryText {
 
     /** The path; an entry that is named by its inode appears as {@code #17}. */
     private static String place(ObjectNode mutation, String name) {
-        String path = mutation.get(name).asText();
+        String path = mutation.get(name).asString();
         JsonNode base = mutation.get(name + "Base");
         if (base == null) {
             return path.isEmpty() ? "/" : path;
         }
-        return "#" + base.asText() + (path.isEmpty() ? "" : "/" + path);
+        return "#" + base.asString() + (path.isEmpty() ? "" : "/" + path);
     }
 
     private static String text(Refusal refusal) {

@@ -1,9 +1,5 @@
 package org.jpmxcfs.fuse.cli.text;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -21,6 +17,10 @@ import org.jpmxcfs.fuse.status.Measured;
 import org.jpmxcfs.fuse.status.Quantity;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.status.Unit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Prints the answer of a command, which is a record: as JSON for programs, and as text for people.
@@ -103,7 +103,7 @@ public final class Facts {
                 JsonNode value = field.getValue();
                 if (Quantity.is(Unit.EPOCH_SECONDS, value)) {
                     field.setValue(
-                            TextNode.valueOf(jsonTime(Instant.ofEpochSecond(value.asLong()))));
+                            StringNode.valueOf(jsonTime(Instant.ofEpochSecond(value.asLong()))));
                 }
             }
         }
@@ -146,11 +146,10 @@ public final class Facts {
         } else if (section.get(0).isObject()) {
             List<ObjectNode> rows = new ArrayList<>();
             section.forEach(row -> rows.add((ObjectNode) row));
-            List<String> columns = new ArrayList<>();
-            rows.get(0).fieldNames().forEachRemaining(columns::add);
+            List<String> columns = List.copyOf(rows.get(0).propertyNames());
             table(rows, columns).print(out);
         } else {
-            section.forEach(line -> out.println("  " + line.asText()));
+            section.forEach(line -> out.println("  " + line.asString("")));
         }
     }
 
@@ -217,7 +216,7 @@ public final class Facts {
         if (value.isBoolean()) {
             return value.asBoolean() ? "yes" : "no";
         }
-        return value.asText("").isEmpty() ? "-" : value.asText();
+        return value.asString("").isEmpty() ? "-" : value.asString();
     }
 
     /** A number of bytes as people read it: {@code 1.5 MiB}. */

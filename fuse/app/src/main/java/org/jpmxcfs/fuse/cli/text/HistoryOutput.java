@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.cli.text;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -21,6 +20,7 @@ import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.materializer.history.LateAuthor;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Prints changes of objects: a table with a row for each object, or a JSON object for each change.

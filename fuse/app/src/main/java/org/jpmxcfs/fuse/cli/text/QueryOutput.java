@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.cli.text;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the result of a query. */
 public final class QueryOutput implements GuardedQuery.Rows {

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Routes requests of the web interface and checks authorization. */
 public final class Api implements Pages, AutoCloseable {
@@ -178,7 +178,7 @@ public final class Api implements Pages, AutoCloseable {
 
     /** {@code POST /session}, without authentication. */
     private WebResponse login(WebRequest request, boolean hasFailedOften) throws Problem {
-        String code = ApiJson.body(request.body()).path("code").asText("");
+        String code = ApiJson.body(request.body()).path("code").asString("");
         Optional<Authenticator.Login> login = authenticator.login(request, code);
         if (login.isEmpty()) {
             throw Problem.unauthorized(

@@ -1,21 +1,20 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import org.jpmxcfs.fuse.http.WebResponse;
+import org.jpmxcfs.fuse.status.StatusJson;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads and writes JSON for requests and answers. */
 final class ApiJson {
     private static final String TYPE = "application/json";
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private ApiJson() {}
 
     static ObjectNode object() {
-        return MAPPER.createObjectNode();
+        return JsonNodeFactory.instance.objectNode();
     }
 
     static WebResponse answer(byte[] json) {
@@ -27,17 +26,13 @@ final class ApiJson {
     }
 
     static WebResponse answer(int status, String type, JsonNode body) {
-        try {
-            return WebResponse.of(status, type, MAPPER.writeValueAsBytes(body));
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("a JSON tree cannot be written", impossible);
-        }
+        return WebResponse.of(status, type, StatusJson.bytes(body));
     }
 
     /** Parses the object in the body of a request. */
     static JsonNode body(byte[] sent) throws Problem {
         try {
-            JsonNode body = MAPPER.readTree(sent);
+            JsonNode body = StatusJson.parse(sent);
             if (body != null && body.isObject()) {
                 return body;
             }

@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -23,6 +20,9 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Requests that change the tree. */
 record ChangeEndpoints(ApiContext context) {
@@ -33,13 +33,13 @@ record ChangeEndpoints(ApiContext context) {
     /** Plans a restoration and, unless it is a dry run, carries it out. */
     WebResponse restore(ApiRequest request) throws IOException {
         JsonNode body = ApiJson.body(request.web().body());
-        String path = request.path(body.path("path").asText(""));
-        Moment at = ApiRequest.moment("at", body.path("at").asText(""));
-        boolean isDry = body.path("dryRun").asBoolean(false);
-        boolean withSecrets = body.path(ApiRequest.WITH_PRIVATE).asBoolean(false);
+        String path = request.path(body.path("path").asString(""));
+        Moment at = ApiRequest.moment("at", body.path("at").asString(""));
+        boolean isDry = StatusJson.flag(body.path("dryRun"), false);
+        boolean withSecrets = StatusJson.flag(body.path(ApiRequest.WITH_PRIVATE), false);
         Prepared prepared = prepare(path, at, request.caller().by());
         String digest = prepared.plan.digest();
-        if (!isDry && body.has("plan") && !body.get("plan").asText().equals(digest)) {
+        if (!isDry && body.has("plan") && !body.get("plan").asString("").equals(digest)) {
             throw Problem.of(
                     409,
                     "the files have changed since the preview; look at what would be done now, and"
@@ -106,7 +106,7 @@ record ChangeEndpoints(ApiContext context) {
     /** Ends the pending trial: keeps its changes, or undoes them. */
     WebResponse endTrial(ApiRequest request) throws IOException {
         boolean isKept =
-                switch (ApiJson.body(request.web().body()).path("action").asText("")) {
+                switch (ApiJson.body(request.web().body()).path("action").asString("")) {
                     case "confirm" -> true;
                     case "undo" -> false;
                     default -> throw Problem.of(400, "action is 'confirm' or 'undo'");

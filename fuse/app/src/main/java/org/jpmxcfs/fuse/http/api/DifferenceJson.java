@@ -1,11 +1,11 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.Locale;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.log.model.Names;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The differences of files for one answer, whose total size is limited. */
 final class DifferenceJson {

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -26,6 +25,7 @@ import org.jpmxcfs.materializer.history.Selection;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends changes of the tree and new lines of the cluster log to watching clients. Its thread works

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +13,7 @@ import org.jpmxcfs.materializer.views.Guest;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.materializer.views.GuestType;
 import org.jpmxcfs.transport.ipc.GuestProperties;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The names of the guests of a tree, for its listings. A configuration is read when its name is
@@ -65,7 +65,7 @@ final class GuestNames {
 
     /** Adds {@code guestName} to a file of a tree, if its path is that of a guest with a name. */
     ObjectNode addTo(Tree tree, ObjectNode json) {
-        GuestPath path = GuestPath.parse(json.path("path").asText());
+        GuestPath path = GuestPath.parse(json.path("path").asString());
         Guest guest = path == null ? null : tree.guests().get(path.id());
         String name = guest == null ? null : of(tree, guest);
         return name == null ? json : json.put("guestName", name);

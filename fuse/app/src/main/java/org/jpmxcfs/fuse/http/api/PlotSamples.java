@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,6 +7,9 @@ import java.util.Deque;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.status.ChangeTimes;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Samples of the node and its cluster over the last hour, for plots. Any thread. */
 public final class PlotSamples {

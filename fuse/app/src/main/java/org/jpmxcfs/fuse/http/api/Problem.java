@@ -1,10 +1,10 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.Map;
 import org.jpmxcfs.fuse.http.WebResponse;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Why a request failed, for the client (RFC 9457). */
 final class Problem extends IOException {

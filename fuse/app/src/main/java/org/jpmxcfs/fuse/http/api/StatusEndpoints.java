@@ -3,8 +3,6 @@ package org.jpmxcfs.fuse.http.api;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +19,8 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
 import org.jpmxcfs.materializer.views.LogLine;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 record StatusEndpoints(ApiContext context, GuestNames names) {
     private static final int NAME_LENGTH_MAX = 100;

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Formats the steps of files, each with the name of the guest that it belongs to. */
 final class StepJson {

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
@@ -11,6 +10,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.RefusedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Takes one change back, as the command {@code undo} does. */
 record UndoEndpoint(ApiContext context) {
@@ -24,10 +24,13 @@ record UndoEndpoint(ApiContext context) {
         }
         Author by = request.caller().by();
         UndoPlan plan =
-                plan(change.asLong(), by, new UndoOptions(body.path("force").asBoolean(false)));
+                plan(
+                        change.asLong(),
+                        by,
+                        new UndoOptions(StatusJson.flag(body.path("force"), false)));
         UndoReport report = UndoReport.preview(plan);
-        if (!body.path("dryRun").asBoolean(false)) {
-            if (body.has("plan") && !body.get("plan").asText().equals(report.plan())) {
+        if (!StatusJson.flag(body.path("dryRun"), false)) {
+            if (body.has("plan") && !body.get("plan").asString("").equals(report.plan())) {
                 throw Problem.of(
                         409, "the files have changed since the preview; review the new preview");
             }

@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.http.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,6 +23,8 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The history in objects and settings. Its values are masked for all users. */
 record ViewEndpoints(ApiContext context) {

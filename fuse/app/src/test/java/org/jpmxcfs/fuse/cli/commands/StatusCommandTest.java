@@ -3,14 +3,14 @@ package org.jpmxcfs.fuse.cli.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class StatusCommandTest {
     private final LiveMount.All mounts = new LiveMount.All();
@@ -27,8 +27,8 @@ class StatusCommandTest {
 
         // then
         JsonNode main = all.get("mounts").get(1);
-        assertEquals("node1", main.get("node").asText());
-        assertEquals("node2", all.get("mounts").get(0).get("node").asText());
+        assertEquals("node1", main.get("node").asString());
+        assertEquals("node2", all.get("mounts").get(0).get("node").asString());
         main.properties().forEach(field -> assertEquals(field.getValue(), all.get(field.getKey())));
     }
 

@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.cli.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.RecordComponent;
@@ -13,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.status.CorosyncStatus;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.Measured;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.status.Unit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 class FactsTest {
     private record Journal(
@@ -72,7 +73,7 @@ class FactsTest {
 
         Facts.print(new Start(60, 3), true, out);
 
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = JsonDefaults.builder().build();
         assertEquals(
                 json.readTree(
                         """

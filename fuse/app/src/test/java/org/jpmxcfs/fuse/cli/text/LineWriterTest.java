@@ -2,11 +2,11 @@ package org.jpmxcfs.fuse.cli.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.StringWriter;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class LineWriterTest {
     private static final String ODD = "a\033[1A\r\n\u009b2K\u202eb";
@@ -32,7 +32,7 @@ class LineWriterTest {
 
         String printed = out.toString();
         assertEquals("{\n  \"name\" : \"\\u009b2K\\u202eb\"\n}\n", printed);
-        assertEquals(object, new ObjectMapper().readTree(printed));
+        assertEquals(object, JsonDefaults.builder().build().readTree(printed));
     }
 
     @Test

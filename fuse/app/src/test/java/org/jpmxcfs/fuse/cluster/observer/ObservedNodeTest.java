@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -33,6 +31,7 @@ import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.TestSeed;
@@ -55,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** An observer beside a program that writes the database as pmxcfs does. */
 class ObservedNodeTest {
@@ -685,11 +685,11 @@ class ObservedNodeTest {
 
         // then
         JsonNode last =
-                JsonMapper.builder().build().readTree(history("nodes", "--json", "-n", "1"));
+                JsonDefaults.builder().build().readTree(history("nodes", "--json", "-n", "1"));
         JsonNode by = last.path("by");
         assertEquals(
                 expected,
-                by.path("apiUser").asText(by.path("program").asText("node3")),
+                by.path("apiUser").asString(by.path("program").asString("node3")),
                 last::toString);
     }
 

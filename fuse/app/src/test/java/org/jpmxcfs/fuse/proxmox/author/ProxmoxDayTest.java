@@ -3,8 +3,6 @@ package org.jpmxcfs.fuse.proxmox.author;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +19,7 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeMark;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.MarkRules;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.MalformedException;
@@ -32,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Replays what was recorded with the daemons of Proxmox VE 9. The day was on three nodes of pmxcfs
@@ -48,7 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class ProxmoxDayTest {
 
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final JsonMapper JSON = JsonDefaults.builder().build();
     private static final Map<String, Integer> CHANGE_COUNTS =
             Map.of("proxmox-day", 110, "proxmox-mishaps", 136, "proxmox-events", 79);
 
@@ -141,7 +142,7 @@ class ProxmoxDayTest {
             node.change(1, Author.UNKNOWN, new Mutation.MakeDirectory(at(path)));
         }
         for (Map.Entry<String, JsonNode> file : tree.path("files").properties()) {
-            node.save(1, Author.UNKNOWN, file.getKey(), file.getValue().asText());
+            node.save(1, Author.UNKNOWN, file.getKey(), file.getValue().asString());
         }
     }
 
@@ -174,20 +175,20 @@ class ProxmoxDayTest {
         int origin = event.path("node").asInt(1);
         if (event.has("access")) {
             if (origin == node.id) {
-                node.log(event.path("access").asText());
+                node.log(event.path("access").asString());
             }
             return;
         }
         // The entries of a Raft cluster have their author on every node.
         Author by =
                 origin == node.id || nodes.size() == 1 ? author(event.path("by")) : Author.UNKNOWN;
-        String text = event.path("text").asText();
+        String text = event.path("text").asString();
         if (event.has("names")) {
             long first = indexes.get(event.path("names").get(0).asInt() - 1) + 1;
             long last = indexes.get(event.path("names").get(1).asInt());
             node.append(origin, by, LateAuthor.message(first, last, "node1", by));
         } else if (event.has("save")) {
-            node.save(origin, by, event.path("save").asText(), text);
+            node.save(origin, by, event.path("save").asString(), text);
         } else if (event.has("write")) {
             Location file = at(event.path("write"));
             if (!node.has(file)) {
@@ -206,7 +207,7 @@ class ProxmoxDayTest {
     }
 
     private static Location at(JsonNode path) {
-        return Location.of(path.asText());
+        return Location.of(path.asString());
     }
 
     /** The components of an author, in their order. */
@@ -215,8 +216,8 @@ class ProxmoxDayTest {
                 by.get(0).asInt(),
                 by.get(1).asInt(),
                 by.get(2).asInt(),
-                by.get(3).asText(),
-                by.get(4).asText(),
-                by.get(5).asText());
+                by.get(3).asString(),
+                by.get(4).asString(),
+                by.get(5).asString());
     }
 }

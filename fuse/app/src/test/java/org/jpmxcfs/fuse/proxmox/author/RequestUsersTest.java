@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.proxmox.author;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -289,7 +289,7 @@ class RequestUsersTest {
     private List<String> clients(String option) throws IOException {
         List<String> clients = new ArrayList<>();
         for (String line : node.history("--json", option)) {
-            clients.add(JsonMapper.builder().build().readTree(line).path("client").asText());
+            clients.add(JsonDefaults.builder().build().readTree(line).path("client").asString());
         }
         return clients;
     }
@@ -325,7 +325,7 @@ class RequestUsersTest {
     private String users(String... options) throws IOException {
         List<String> users = new ArrayList<>();
         for (String line : node.history(options)) {
-            users.add(JsonMapper.builder().build().readTree(line).at("/by/user").asText());
+            users.add(JsonDefaults.builder().build().readTree(line).at("/by/user").asString());
         }
         return String.join(" ", users);
     }

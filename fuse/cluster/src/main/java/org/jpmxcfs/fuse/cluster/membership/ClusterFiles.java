@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.cluster.membership;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,6 +32,7 @@ import org.jpmxcfs.transport.pki.Pem;
 import org.jpmxcfs.transport.pki.PkiException;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.node.MarkFile;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The directory {@code cluster/} of a data directory: what a member of a cluster needs beside its

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +38,7 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.Leaderless;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Limits;
@@ -64,6 +63,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 class EnrolmentTest {
     /** The lock that Proxmox\'s tools take, too. */
@@ -469,7 +469,7 @@ class EnrolmentTest {
 
     private void assertRefusal(String part, ObjectNode request) throws IOException {
         ObjectNode answer = answerOf(desk(CLOCK), StatusJson.bytes(request));
-        assertTrue(answer.path("refusal").asText().contains(part), answer::toString);
+        assertTrue(answer.path("refusal").asString().contains(part), answer::toString);
     }
 
     private static ObjectNode answerOf(MemberEnrolment desk, byte[] request) throws IOException {
@@ -813,7 +813,7 @@ class EnrolmentTest {
     }
 
     private static String fieldsOf(byte[] message) throws IOException {
-        Iterable<String> names = new JsonMapper().readTree(message)::fieldNames;
+        Iterable<String> names = JsonDefaults.builder().build().readTree(message).propertyNames();
         return String.join(" ", names);
     }
 

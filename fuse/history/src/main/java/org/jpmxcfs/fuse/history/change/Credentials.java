@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.history.change;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Sha256;
@@ -22,8 +22,6 @@ public final class Credentials {
 
     /** A secret setting, which stands for the whole content. */
     private static final String HASH = "token-hash";
-
-    private static final JsonMapper JSON = new JsonMapper();
 
     private Credentials() {}
 
@@ -56,7 +54,7 @@ public final class Credentials {
     /** In doubt it is not, so that no spelling of the file avoids an alert. */
     private static boolean isReadOnly(byte[] content) {
         try {
-            return JSON.readTree(content).path("readOnly").booleanValue();
+            return StatusJson.parse(content).path("readOnly").booleanValue(false);
         } catch (IOException unreadable) {
             return false;
         }

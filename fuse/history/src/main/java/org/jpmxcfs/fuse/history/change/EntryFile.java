@@ -1,8 +1,5 @@
 package org.jpmxcfs.fuse.history.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -17,11 +14,17 @@ import org.jpmxcfs.fuse.proxmox.SecretFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.conf.CorosyncException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A file without objects that has an entry for each user, token, key or node. The history keeps the
@@ -40,7 +43,7 @@ public enum EntryFile {
     private static final Pattern PASSWORD = Pattern.compile("(?m)^([^\\s:#]+):([^\\s:]+):");
     private static final Pattern TOKEN = Pattern.compile("(?m)^([^\\s#]+@\\S+!\\S+) (\\S+)$");
 
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonMapper JSON = JsonDefaults.builder().build();
 
     private final String path;
     private final ObjectKind kind;
@@ -85,7 +88,7 @@ public enum EntryFile {
         try {
             return JSON.writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
                     .writeValueAsString(JSON.readValue(text, Object.class));
-        } catch (IOException olderFormat) {
+        } catch (JacksonException olderFormat) {
             return text;
         }
     }
@@ -103,19 +106,26 @@ public enum EntryFile {
         Map<String, String> factors = new LinkedHashMap<>();
         try {
             for (Map.Entry<String, JsonNode> user :
-                    JSON.readTree(content).path("users").properties()) {
+                    StatusJson.parse(content).path("users").properties()) {
                 List<JsonNode> own = new ArrayList<>(user.getValue().findParents("id"));
                 user.getValue().optional("recovery").filter(JsonNode::isObject).ifPresent(own::add);
                 for (JsonNode factor : own) {
-                    factors.put(
-                            user.getKey() + " " + factor.path("id").asText("recovery"),
-                            factor.path("created") + " " + factor.path("enable").asBoolean(true));
+                    factors.put(user.getKey() + " " + idOf(factor), stateOf(factor));
                 }
             }
             return Optional.of(factors);
         } catch (IOException olderFormat) {
             return Optional.empty();
         }
+    }
+
+    private static String idOf(JsonNode factor) {
+        return factor.hasNonNull("id") ? factor.get("id").asString("") : "recovery";
+    }
+
+    private static String stateOf(JsonNode factor) {
+        String created = factor.optional("created").map(StatusJson::text).orElse("");
+        return created + " " + StatusJson.flag(factor.path("enable"), true);
     }
 
     /** A line without a key is named by its digest. The value changes with a key's options. */

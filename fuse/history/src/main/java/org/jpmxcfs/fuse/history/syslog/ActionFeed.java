@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.history.syslog;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +31,7 @@ import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.views.LogLine;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Turns the tasks and logins of the cluster log into syslog messages. They have only parsed fields,

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.history.syslog;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Formats changes as messages of RFC 5424. Their structured data has the fields of {@code watch
@@ -90,7 +90,7 @@ record ChangeMessage(SyslogFormat format, List<Coverage.Gap> gaps) {
         ChangeHead head = change.head();
         ObjectNode first = PathChangeJson.of(saves.get(0), nodes);
         if (first.get("by") instanceof ObjectNode author && author.has("apiRequest")) {
-            String request = author.get("apiRequest").asText();
+            String request = author.get("apiRequest").asString();
             author.put("apiRequest", Disclosure.HARMLESS.ofRequest(request));
         }
         head.name().ifPresent(name -> first.put("changeName", name.toString()));

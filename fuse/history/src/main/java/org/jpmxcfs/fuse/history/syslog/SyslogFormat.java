@@ -1,11 +1,11 @@
 package org.jpmxcfs.fuse.history.syslog;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.Map;
 import org.jpmxcfs.fuse.files.Printable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The header and the structured data of a message of RFC 5424.
@@ -78,7 +78,7 @@ record SyslogFormat(String nodeName, long pid, boolean isForJournal) {
                 putAll(inner, element);
             } else if (!field.getValue().isNull()) {
                 element.append(' ').append(field.getKey()).append("=\"");
-                String value = Printable.line(shortened(field.getValue().asText()));
+                String value = Printable.line(shortened(field.getValue().asString("")));
                 element.append(value.replaceAll("[\"\\\\\\]]", "\\\\$0")).append('"');
             }
         }

@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.history.view;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -21,6 +19,8 @@ import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The documented views of SQL, as of one entry. Their names and columns are a promise to users; the

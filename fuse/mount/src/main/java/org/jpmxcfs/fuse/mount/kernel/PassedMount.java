@@ -2,10 +2,6 @@ package org.jpmxcfs.fuse.mount.kernel;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +9,11 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.machine.MountPoints.OwnMount;
 import org.jpmxcfs.fuse.mount.kernel.KernelCache.NameCaching;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Negotiation;
+import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.MalformedJsonException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * What the kernel knows of a mount, as one process leaves it to the next that serves it. The kernel
@@ -38,9 +39,10 @@ record PassedMount(
         List<Node> nodes,
         List<byte[]> answers) {
     private static final JsonMapper JSON =
-            JsonMapper.builder()
+            JsonDefaults.builder()
                     .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-                    .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+                    .changeDefaultVisibility(
+                            visible -> visible.withIsGetterVisibility(Visibility.NONE))
                     .build();
 
     /**
@@ -64,12 +66,16 @@ record PassedMount(
             return new Node(id, inode, nameKey, KnownNode.UNCOUNTED, 0, null, left);
         }
 
-        byte[] toBytes() throws IOException {
+        byte[] toBytes() {
             return JSON.writeValueAsBytes(this);
         }
 
         static Node of(byte[] bytes) throws IOException {
-            return JSON.readValue(bytes, Node.class);
+            try {
+                return JSON.readValue(bytes, Node.class);
+            } catch (JacksonException damaged) {
+                throw new MalformedJsonException(damaged);
+            }
         }
     }
 
@@ -81,7 +87,7 @@ record PassedMount(
         return new OwnMount(Path.of(point), Optional.ofNullable(mountId));
     }
 
-    byte[] toBytes() throws IOException {
+    byte[] toBytes() {
         return JSON.writeValueAsBytes(this);
     }
 

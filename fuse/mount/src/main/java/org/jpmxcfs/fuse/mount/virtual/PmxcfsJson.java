@@ -1,14 +1,12 @@
 package org.jpmxcfs.fuse.mount.virtual;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.log.model.Names;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.ObjectWriter;
 
 /**
  * Parts of JSON with the white space of pmxcfs. Clients parse JSON, but scripts of some
@@ -16,19 +14,15 @@ import org.jpmxcfs.log.model.Names;
  */
 final class PmxcfsJson {
     private static final ObjectWriter STRINGS =
-            JsonMapper.builder(
-                            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build())
+            JsonDefaults.builder()
+                    .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
                     .build()
                     .writerFor(String.class);
 
     private PmxcfsJson() {}
 
     static String quoted(String text) {
-        try {
-            return STRINGS.writeValueAsString(text);
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException(text, impossible);
-        }
+        return STRINGS.writeValueAsString(text);
     }
 
     /** Quotes bytes in the form of {@link Names}. */

@@ -62,6 +62,13 @@ class PassedMountTest {
     }
 
     @Test
+    void shouldRefuseANodeThatIsCutOff() {
+        byte[] part = Arrays.copyOf(MOUNT.nodes().get(1).toBytes(), 20);
+
+        assertThrows(IOException.class, () -> PassedMount.Node.of(part));
+    }
+
+    @Test
     void shouldRefuseAnotherFormAndWhatIsCutOff() throws IOException {
         byte[] bytes = MOUNT.toBytes();
         for (int size = 0; size < bytes.length; size++) {

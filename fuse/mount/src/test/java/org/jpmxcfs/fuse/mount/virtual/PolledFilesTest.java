@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -20,6 +19,7 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The files that every client asks for all the time keep their text, but never a stale one. */
 class PolledFilesTest {
@@ -97,7 +97,7 @@ class PolledFilesTest {
 
         // when, then
         apply(new Mutation.Create(Location.of(directory + "/100.conf")));
-        assertEquals("lxc", json(guests).at("/ids/100/type").asText());
+        assertEquals("lxc", json(guests).at("/ids/100/type").asString());
         assertTrue(json(version).get("vmlist").asLong() > before);
 
         apply(new Mutation.Create(Location.of(directory + "/1000.conf")));
@@ -137,7 +137,7 @@ class PolledFilesTest {
     }
 
     private static JsonNode json(VirtualFile file) throws IOException {
-        return JsonMapper.builder()
+        return JsonDefaults.builder()
                 .build()
                 .readTree(new String(file.content(), StandardCharsets.UTF_8));
     }

@@ -1,11 +1,11 @@
 package org.jpmxcfs.fuse.proxmox.author;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Formats the authors of changes. Any thread may use it. */
 public final class AuthorText {

@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.proxmox.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -11,11 +9,12 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.JsonReferences;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.Subnet;
+import org.jpmxcfs.fuse.status.StatusJson;
+import tools.jackson.databind.JsonNode;
 
 /** Finds subnets that Proxmox's own IPAM does not know, and so cannot give addresses from. */
 final class SubnetCheck {
     private static final String ZONES = "sdn/zones.cfg";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private SubnetCheck() {}
 
@@ -44,7 +43,7 @@ final class SubnetCheck {
 
     private static Optional<JsonNode> parse(byte[] content) {
         try {
-            return Optional.of(JSON.readTree(content));
+            return Optional.of(StatusJson.parse(content));
         } catch (IOException damaged) {
             return Optional.empty();
         }

@@ -10,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -34,6 +32,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.Snapshot;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 /** Three nodes and a stranger in one network, as people and programs meet them. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -145,8 +145,8 @@ class ClusterIT {
 
             // then
             assertEquals(fieldNames(recorded), fieldNames(members));
-            assertEquals(member.name(), members.get("nodename").asText());
-            assertEquals("test", members.at("/cluster/name").asText());
+            assertEquals(member.name(), members.get("nodename").asString());
+            assertEquals("test", members.at("/cluster/name").asString());
             assertEquals(3, members.at("/cluster/nodes").asInt());
             assertTrue(
                     fieldNames(json(member.path(".version")))
@@ -425,7 +425,7 @@ class ClusterIT {
     }
 
     private static String guestNode(Member at) throws IOException {
-        return json(at.path(".vmlist")).at("/ids/" + RESCUED + "/node").asText();
+        return json(at.path(".vmlist")).at("/ids/" + RESCUED + "/node").asString();
     }
 
     private Set<String> logs() throws IOException {
@@ -440,8 +440,8 @@ class ClusterIT {
     private static long starts(Member at) throws IOException {
         Set<String> nodes = new TreeSet<>();
         for (JsonNode line : json(at.path(".clusterlog")).get("data")) {
-            if (line.get("msg").asText().equals("starting cluster log")) {
-                nodes.add(line.get("node").asText());
+            if (line.get("msg").asString().equals("starting cluster log")) {
+                nodes.add(line.get("node").asString());
             }
         }
         return nodes.size();
@@ -449,17 +449,17 @@ class ClusterIT {
 
     private static Set<String> fieldNames(JsonNode object) {
         Set<String> names = new TreeSet<>();
-        object.fieldNames().forEachRemaining(names::add);
+        object.propertyNames().forEach(names::add);
         return names;
     }
 
     private static JsonNode recorded(String name) throws IOException {
         Path sample =
                 Path.of("../mount/src/test/resources/conformance/json/cluster-" + name + ".json");
-        return JsonMapper.builder().build().readTree(Files.readString(sample, US_ASCII));
+        return JsonDefaults.builder().build().readTree(Files.readString(sample, US_ASCII));
     }
 
     private static JsonNode json(Path file) throws IOException {
-        return JsonMapper.builder().build().readTree(Files.readAllBytes(file));
+        return JsonDefaults.builder().build().readTree(Files.readAllBytes(file));
     }
 }

@@ -4,14 +4,13 @@ import static org.jpmxcfs.fuse.it.cluster.Cluster.patiently;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.InProcess;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
@@ -21,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One of three nodes has another state than the others. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -135,7 +136,7 @@ class DivergenceIT {
         // given
         odd.stop();
         Path file = odd.daemon().data("cluster", "mark.json");
-        JsonMapper mapper = JsonMapper.builder().build();
+        JsonMapper mapper = JsonDefaults.builder().build();
         ObjectNode mark = (ObjectNode) mapper.readTree(Files.readAllBytes(file));
         mark.put("newcomer", true);
         mark.putObject("mark").put("index", 0).put("term", 0).putArray("members");

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -17,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.transport.ipc.Messages;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
 
 /** Five nodes that serve Proxmox's tools: what they share, and what two of them cannot stop. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -232,7 +232,7 @@ class FiveNodesIT {
     private static int logged(Member at, String text) throws IOException {
         int count = 0;
         for (JsonNode line : json(at.path(".clusterlog")).get("data")) {
-            count += line.get("msg").asText().equals(text) ? 1 : 0;
+            count += line.get("msg").asString().equals(text) ? 1 : 0;
         }
         return count;
     }
@@ -247,6 +247,6 @@ class FiveNodesIT {
     }
 
     private static JsonNode json(Path file) throws IOException {
-        return JsonMapper.builder().build().readTree(Files.readAllBytes(file));
+        return JsonDefaults.builder().build().readTree(Files.readAllBytes(file));
     }
 }

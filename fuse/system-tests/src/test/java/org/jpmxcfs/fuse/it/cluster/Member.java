@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.it.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,9 +9,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.InProcess;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.RaftStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import tools.jackson.databind.JsonNode;
 
 /** A node of a cluster under test: a host in the network, and the daemon that runs there. */
 public final class Member implements AutoCloseable {
@@ -127,9 +127,9 @@ public final class Member implements AutoCloseable {
         if (compared.status() != 0) {
             return false; // there may be no leader at this moment
         }
-        JsonNode members = JsonMapper.builder().build().readTree(compared.out()).get("members");
+        JsonNode members = JsonDefaults.builder().build().readTree(compared.out()).get("members");
         Set<String> digests = new HashSet<>();
-        members.forEach(member -> digests.add(member.path("digest").asText()));
+        members.forEach(member -> digests.add(member.path("digest").asString()));
         return members.size() == count && digests.size() == 1 && !digests.contains("");
     }
 

@@ -3,8 +3,6 @@ package org.jpmxcfs.fuse.it.corosync;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,15 +12,18 @@ import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
+import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The nodes of a Corosync cluster tell each other who has made their changes. */
 class AuthorExchangeIT {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final JsonMapper JSON = JsonDefaults.builder().build();
 
     private final List<Process> started = new ArrayList<>();
     private MixedCluster cluster;
@@ -148,8 +149,8 @@ class AuthorExchangeIT {
         List<String> programs = new ArrayList<>();
         for (String line : jpmxcfs(id, "history", "--json").lines().toList()) {
             JsonNode change = JSON.readTree(line);
-            String program = change.path("by").path("program").asText();
-            String path = change.path("path").asText(); // empty for a gap
+            String program = change.path("by").path("program").asString();
+            String path = change.path("path").asString(); // empty for a gap
             String writer = path.equals(ClusterIdFile.PATH) ? "jpmxcfs" : path;
             assertTrue(program.isEmpty() || path.isEmpty() || writer.equals(program), line);
             programs.add(program);

@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.cli.commands.node;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -45,6 +43,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code jpmxcfs node}, and those of its commands that are short. */
 @Command(
@@ -102,7 +102,7 @@ public final class NodeCommand extends CommandGroup {
                             ArchiveText.origin(manifest), manifest.tree().inWords());
             object.retain("program", "otherNodes", "address", "comparedFiles", "otherPackages");
             object.properties()
-                    .removeIf(field -> !field.getValue().isTextual() && field.getValue().isEmpty());
+                    .removeIf(field -> !field.getValue().isString() && field.getValue().isEmpty());
         }
         Facts.print(object, json.isWanted(), out());
     }
