@@ -35,6 +35,10 @@ class HistoryProcessIT {
     private static final int SAVES_OF_A_GUEST = 5;
     private static final long SAVE_EVERY_NANOS = 20_000_000;
 
+    /** Java 25 would not start, because the objects of its ahead-of-time cache do not fit. */
+    private static final String TINY_HEAP =
+            "-Xms2m -Xmx3m -XX:MaxNewSize=1m -XX:+IgnoreUnrecognizedVMOptions -XX:AOTMode=off";
+
     private enum Fault {
         KILL,
         FREEZE,
@@ -108,7 +112,7 @@ class HistoryProcessIT {
                 return;
             }
             case NO_HEAP -> {
-                Files.writeString(javaOptions, "-Xms2m -Xmx3m -XX:MaxNewSize=1m");
+                Files.writeString(javaOptions, TINY_HEAP);
                 history.destroyForcibly();
                 Until.holds("a full heap", () -> trouble().contains("has run out of memory"));
                 Files.writeString(javaOptions, "");

@@ -37,7 +37,8 @@ class NewestJavaIT {
         // given
         Path newest = newestJava();
         int version = version(newest);
-        Assumptions.assumeTrue(version > Runtime.version().feature(), "the tests run on it");
+        Assumptions.assumeTrue(
+                version >= Runtime.version().feature(), "it is not in " + JAVA_HOMES);
         daemon.setEnvironment("JAVA_HOME", newest.toString());
 
         // when
