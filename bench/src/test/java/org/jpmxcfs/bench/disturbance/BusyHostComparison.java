@@ -138,7 +138,7 @@ final class BusyHostComparison {
                 target,
                 node.calls().longestMillis(),
                 cluster.nodes().stream()
-                        .filter(other -> other != node)
+                        .filter(other -> !other.equals(node))
                         .mapToLong(other -> other.calls().longestMillis())
                         .max()
                         .orElseThrow(),

@@ -154,7 +154,7 @@ final class HaServices {
         }
         holders.sort(
                 Comparator.comparing((Holder one) -> one.isOnline() || one.guests().isEmpty())
-                        .thenComparing(one -> -one.guests().size()));
+                        .thenComparingInt(one -> -one.guests().size()));
         Holder source = holders.remove(0);
         List<DisturbedNode> targets =
                 holders.stream().filter(Holder::isOnline).map(Holder::node).toList();

@@ -151,7 +151,7 @@ public final class LiveDatabase {
         } catch (IOException | DirectoryIteratorException endedOrNotOurs) {
             return Map.of();
         }
-        return open;
+        return Map.copyOf(open);
     }
 
     private static Optional<String> nameIfWritable(Path descriptor) {

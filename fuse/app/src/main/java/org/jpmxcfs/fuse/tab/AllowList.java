@@ -251,7 +251,7 @@ final class AllowList {
                 allowed.add(Disclosure.TAB.of(object));
             }
         }
-        return allowed;
+        return List.copyOf(allowed);
     }
 
     private ChangedObject withMaskedEvents(ChangedObject object) {

@@ -40,7 +40,7 @@ class DamagedWalTest {
 
     @TempDir private Path temp;
 
-    private record Damage(String name, UnaryOperator<byte[]> effect) {
+    record Damage(String name, UnaryOperator<byte[]> effect) {
         static Damage cutTo(int length) {
             return new Damage("cut to " + length + " bytes", log -> Arrays.copyOf(log, length));
         }

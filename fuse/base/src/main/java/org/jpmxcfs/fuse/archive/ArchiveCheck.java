@@ -110,7 +110,7 @@ public final class ArchiveCheck {
                     faults.add(fault(gap.file(), "follows a missing file", gap.first(), open));
                 }
             }
-            return faults;
+            return List.copyOf(faults);
         }
     }
 
@@ -180,7 +180,7 @@ public final class ArchiveCheck {
             return DatedCopy.put(files.directory(), now).stream().toList();
         }
         new CheckNote(files).store(List.of(), now);
-        return kept;
+        return List.copyOf(kept);
     }
 
     private List<Path> repairGaps(JournalFiles segments, Predicate<Gap> isWanted, Instant now)

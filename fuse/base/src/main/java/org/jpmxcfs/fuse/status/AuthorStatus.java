@@ -56,6 +56,6 @@ public record AuthorStatus(List<Source> nodes, String trouble) {
                 remarks.add(state.remark.formatted(String.join(", ", names)));
             }
         }
-        return remarks;
+        return List.copyOf(remarks);
     }
 }

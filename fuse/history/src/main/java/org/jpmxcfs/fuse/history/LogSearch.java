@@ -234,7 +234,7 @@ public final class LogSearch implements AutoCloseable {
             }
         }
         parts.addAll(journalParts(first, tableStart - 1));
-        return parts;
+        return List.copyOf(parts);
     }
 
     private List<Part> journalParts(long first, long last) throws IOException {

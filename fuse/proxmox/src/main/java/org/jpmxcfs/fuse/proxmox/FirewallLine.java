@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.proxmox;
 
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -120,7 +121,7 @@ public record FirewallLine(String content, String comment) {
         parameters.put("enable", rule.isEnabled() ? "1" : "0");
         parameters.put("comment", comment);
         parameters.values().removeIf(String::isEmpty);
-        return parameters;
+        return Collections.unmodifiableMap(parameters);
     }
 
     /**

@@ -95,8 +95,9 @@ class LockedMemoryIT {
                     ! cat enabled defrag hugepages-2048kB/enabled | grep -qF '[never]' &&
                     grep -q '^THP_enabled:.1' /proc/self/status &&
                     { echo 6.1; uname -r; } | sort -CV
-                """;
-        return CommandRun.of("sh", "-c", check.formatted(HUGE_PAGES)).status() == 0;
+                """
+                        .formatted(HUGE_PAGES);
+        return CommandRun.of("sh", "-c", check).status() == 0;
     }
 
     @Test

@@ -258,8 +258,10 @@ class NodeSwitchIT {
     /** Kills the command after its n-th call that changes a unit; false if it makes fewer. */
     private boolean killAndRepeat(int call, String arguments, String wanted) {
         String command = "jpmxcfs service " + arguments + " --yes";
-        String killing = "echo %d >/run/calls-left; PATH=/opt/killing:$PATH %s; exit $?";
-        CommandRun first = system.run("sh", "-c", killing.formatted(call, command));
+        String killing =
+                "echo %d >/run/calls-left; PATH=/opt/killing:$PATH %s; exit $?"
+                        .formatted(call, command);
+        CommandRun first = system.run("sh", "-c", killing);
         if (first.status() == KILLED) {
             system.sh(command);
         } else {

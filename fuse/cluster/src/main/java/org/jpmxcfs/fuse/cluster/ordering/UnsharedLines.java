@@ -58,8 +58,9 @@ public final class UnsharedLines {
         long sharedSeconds = Math.max(ring.get(0).timeSeconds(), lastBeforeStart(own));
         if (recordedSeconds > sharedSeconds + TOLERANCE_SECONDS) {
             String text =
-                    "missing on other nodes: the last lines of %s before its restart; see 'jpmxcfs log' there";
-            sender.send(LogLine.gap(node, text.formatted(node)));
+                    "missing on other nodes: the last lines of %s before its restart; see 'jpmxcfs log' there"
+                            .formatted(node);
+            sender.send(LogLine.gap(node, text));
             recordedSeconds = 0;
         } else if (lastBeforeStart(own) + TOLERANCE_SECONDS >= recordedSeconds) {
             recordedSeconds = 0; // the line has come back

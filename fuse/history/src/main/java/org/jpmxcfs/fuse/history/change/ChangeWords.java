@@ -115,6 +115,6 @@ public final class ChangeWords {
             }
             lines.add(0, new Line("tree", why));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 }

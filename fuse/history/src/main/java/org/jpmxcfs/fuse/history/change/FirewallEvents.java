@@ -57,7 +57,7 @@ final class FirewallEvents {
         sections.removeAll(List.of(removed.get(), added.get()));
         List<Event> events = new ArrayList<>(List.of(new Event.Renamed(to[0], from[1], to[1])));
         edits.forEach(edit -> events.add(new Event.Edited(edit)));
-        return events;
+        return List.copyOf(events);
     }
 
     private static Map<ObjectKey, ConfigObject> version(

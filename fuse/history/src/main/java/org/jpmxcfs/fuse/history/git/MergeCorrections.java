@@ -50,7 +50,7 @@ final class MergeCorrections {
                 merge.parents().stream()
                         .flatMap(id -> graph.find(id).stream())
                         .filter(side -> graph.pulledBy(side).isPresent())
-                        .sorted(Comparator.comparing(side -> -pulledBy(side).position()))
+                        .sorted(Comparator.comparingLong(side -> -pulledBy(side).position()))
                         .toList();
         if (sides.size() != 2 || pulledBy(sides.get(0)).equals(pulledBy(sides.get(1)))) {
             return;

@@ -67,7 +67,7 @@ final class ChangeLines {
 
         List<Row> rows(int listedMax) {
             if (count <= listedMax) {
-                return rows;
+                return List.copyOf(rows);
             }
             String text =
                     "%s  (%d such changes until %s: %s)"

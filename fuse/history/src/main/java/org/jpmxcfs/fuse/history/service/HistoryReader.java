@@ -199,7 +199,7 @@ public final class HistoryReader implements AutoCloseable {
                                 .formatted(Printable.path(path)));
             }
         }
-        return warnings;
+        return List.copyOf(warnings);
     }
 
     private boolean isRemoved(String path, long index) throws IOException {

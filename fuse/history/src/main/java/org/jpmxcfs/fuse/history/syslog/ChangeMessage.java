@@ -71,7 +71,7 @@ record ChangeMessage(SyslogFormat format, List<Coverage.Gap> gaps) {
             }
             messages.add(of(change.withFiles(part), saves, nodes, marks));
         }
-        return messages;
+        return List.copyOf(messages);
     }
 
     /** Of a guest's destruction, its configuration comes before its firewall and permissions. */

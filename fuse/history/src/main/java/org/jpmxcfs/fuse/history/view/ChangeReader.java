@@ -70,14 +70,6 @@ final class ChangeReader {
     /** A larger change, such as a takeover, is read file by file. */
     static final int FILES_WITH_OBJECTS_MAX = 256;
 
-    private static final String EDITS =
-            """
-            SELECT o.id, o.path, o.kind, o.name, k.section, k.name, e.old, e.new, old.text, new.text
-            FROM edits e JOIN objects o ON o.id = e.object JOIN keys k ON k.id = e.key
-            LEFT JOIN texts old ON old.id = e.old LEFT JOIN texts new ON new.id = e.new
-            WHERE e.change = ? %s ORDER BY o.id, k.section, k.name\
-            """;
-
     private static final String HEAD =
             "SELECT %s FROM %s WHERE c.id = ?".formatted(HEAD_COLUMNS, HEAD_TABLES);
 
@@ -401,7 +393,13 @@ final class ChangeReader {
             throws IOException {
         Map<Part, List<SettingChange>> parts = new LinkedHashMap<>();
         database.visit(
-                EDITS.formatted(condition),
+                """
+                SELECT o.id, o.path, o.kind, o.name, k.section, k.name, e.old, e.new, old.text, new.text
+                FROM edits e JOIN objects o ON o.id = e.object JOIN keys k ON k.id = e.key
+                LEFT JOIN texts old ON old.id = e.old LEFT JOIN texts new ON new.id = e.new
+                WHERE e.change = ? %s ORDER BY o.id, k.section, k.name\
+                """
+                        .formatted(condition),
                 row -> {
                     ObjectKind kind = ObjectKind.ofLabel(row.text(3)).orElseThrow();
                     ObjectKey key = new ObjectKey(kind, row.text(4), row.text(5));

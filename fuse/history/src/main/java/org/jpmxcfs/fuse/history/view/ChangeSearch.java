@@ -56,7 +56,7 @@ final class ChangeSearch {
     private static final String OF_OBJECTS =
             """
             SELECT s.change FROM objects o CROSS JOIN facts f ON f.object = o.id
-            CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE\s\
+            CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE
             """;
 
     /** A file had a path during the changes with ids from one to another. */
@@ -180,7 +180,7 @@ final class ChangeSearch {
                 """
                 SELECT c.id, p.path FROM files opaque INDEXED BY opaque_files
                 CROSS JOIN change_log c ON c.id = opaque.change
-                CROSS JOIN paths p ON p.id = opaque.path WHERE\s\
+                CROSS JOIN paths p ON p.id = opaque.path WHERE
                 """
                         + String.join(" AND ", conditions),
                 row -> {

@@ -56,7 +56,7 @@ final class Cleanups {
                 found.addAll(retiredIn(file, head.by().isHa()));
             }
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** See {@link HistoryView#sideEffects}. */

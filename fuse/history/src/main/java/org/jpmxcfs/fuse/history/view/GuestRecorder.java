@@ -90,7 +90,7 @@ final class GuestRecorder {
                 && isPlaceholder(living.get(), key, to.get(), cause)) {
             Life life = replacePlaceholder(living.get(), key, to.get(), cause);
             files.forEach(file -> lives.put(file.path(), life));
-            return lives;
+            return Map.copyOf(lives);
         }
         if (from.isPresent()
                 && to.isPresent()
@@ -98,7 +98,7 @@ final class GuestRecorder {
             Life life = update(living.get(), key, from.get(), to.get(), cause);
             lives.put(from.get().path(), life);
             lives.put(to.get().path(), life);
-            return lives;
+            return Map.copyOf(lives);
         }
         if (from.isPresent()) {
             end(living.get(), key, from.get(), cause);
@@ -110,7 +110,7 @@ final class GuestRecorder {
             Cause start = hasUnknownStart ? cause.withoutChange() : cause;
             lives.put(to.get().path(), begin(key, to.get(), start));
         }
-        return lives;
+        return Map.copyOf(lives);
     }
 
     /** The guest with an id that exists, or that the same change has destroyed. */

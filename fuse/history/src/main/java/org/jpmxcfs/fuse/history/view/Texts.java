@@ -20,14 +20,6 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
  * too. Equal values get the same id.
  */
 final class Texts {
-    /** The whole value of the row {@code %1$s} of {@code texts}, as an expression of SQL. */
-    private static final String WHOLE =
-            """
-            coalesce(%1$s.text, (SELECT group_concat(chunk.text, '' ORDER BY g.key, c.key)
-                FROM json_each(%1$s.parts) g CROSS JOIN texts grouped ON grouped.id = g.value
-                CROSS JOIN json_each(grouped.text) c CROSS JOIN texts chunk ON chunk.id = c.value))\
-            """;
-
     /** Deletes the rows that no fact needs. */
     static final String DELETE_UNUSED =
             """
@@ -48,8 +40,14 @@ final class Texts {
 
     private Texts() {}
 
+    /** The whole value of a row of {@code texts}, as an expression of SQL. */
     static String whole(String row) {
-        return WHOLE.formatted(row);
+        return """
+        coalesce(%1$s.text, (SELECT group_concat(chunk.text, '' ORDER BY g.key, c.key)
+            FROM json_each(%1$s.parts) g CROSS JOIN texts grouped ON grouped.id = g.value
+            CROSS JOIN json_each(grouped.text) c CROSS JOIN texts chunk ON chunk.id = c.value))\
+        """
+                .formatted(row);
     }
 
     /** Stores a value unless it is there, and returns its id. */

@@ -72,11 +72,11 @@ final class HaCheck {
         }
         Optional<Disk> disk = Disk.of(setting, Optional.of(value));
         if (disk.isPresent() && staysBehind(disk.get())) {
-            String text = "is on the local storage %s, and is not replicated";
             add(
                     FindingCode.HA_LOCAL_DISK,
                     setting,
-                    text.formatted(Printable.name(disk.get().storage())));
+                    "is on the local storage %s, and is not replicated"
+                            .formatted(Printable.name(disk.get().storage())));
         }
     }
 

@@ -74,21 +74,22 @@ final class Machines implements AutoCloseable {
         shells.put(machine, shell);
         int number = shells.size();
         run(shell, "true"); // its namespaces exist now
-        String cable = "ip link add port%d up master lan type veth peer name eth0 netns %d";
-        run(network, cable.formatted(number, shell.pid())).requireSuccess();
-        String boot = "source %s/machine.sh %s %d %s %s %s";
+        String cable =
+                "ip link add port%d up master lan type veth peer name eth0 netns %d"
+                        .formatted(number, shell.pid());
+        run(network, cable).requireSuccess();
         Path launcher = Daemon.installLauncher();
         Path share = Files.createDirectories(directory.resolve("share"));
-        run(
-                        shell,
-                        boot.formatted(
+        String boot =
+                "source %s/machine.sh %s %d %s %s %s"
+                        .formatted(
                                 ShellWord.of(SCRIPTS),
                                 machine,
                                 number,
                                 ShellWord.of(launcher),
                                 ShellWord.of(preparation),
-                                ShellWord.of(share)))
-                .requireSuccess();
+                                ShellWord.of(share));
+        run(shell, boot).requireSuccess();
     }
 
     private static Process start(String... command) throws IOException {

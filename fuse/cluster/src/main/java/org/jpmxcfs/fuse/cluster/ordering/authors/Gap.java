@@ -192,6 +192,6 @@ public final class Gap {
             state = next.get().claim.after();
             version = next.get().claim.version();
         }
-        return chain;
+        return List.copyOf(chain);
     }
 }

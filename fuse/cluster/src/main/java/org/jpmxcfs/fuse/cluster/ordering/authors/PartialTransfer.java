@@ -49,7 +49,7 @@ public final class PartialTransfer {
         rows.forEach(row -> transfer.add(row.toTransfer()));
         transfer.addAll(Transfer.Dropped.of(dropped.stream().mapToLong(Long::longValue).toArray()));
         transfer.add(new Transfer.Committed(Sha256.of(index.encode())));
-        return transfer;
+        return List.copyOf(transfer);
     }
 
     /** An entry has one author, so several are listed in the reason. */

@@ -26,8 +26,9 @@ final class LinkFacts {
             for (int link : table.numbers()) {
                 if (table.find(member.id(), link).isEmpty()) {
                     String why =
-                            "corosync.conf has no ring%d_addr for this member; add one with 'jpmxcfs cluster set-addresses'";
-                    links.add(new OrderStatus.Link(link, null, false, why.formatted(link), false));
+                            "corosync.conf has no ring%d_addr for this member; add one with 'jpmxcfs cluster set-addresses'"
+                                    .formatted(link);
+                    links.add(new OrderStatus.Link(link, null, false, why, false));
                 }
             }
         }

@@ -151,8 +151,9 @@ public final class DirectoryMerge {
                     || (checkout.isPresent() && side(path, inTree, content) == Side.TREE)) {
                 continue;
             }
-            String text = "%s is edited in the directory, and left out: %s";
-            String line = text.formatted(Printable.path(path), reasonToLeaveOut(path));
+            String line =
+                    "%s is edited in the directory, and left out: %s"
+                            .formatted(Printable.path(path), reasonToLeaveOut(path));
             if (scope.named().contains(path)) {
                 throw new UserException(line);
             }

@@ -65,7 +65,7 @@ final class FirewallRequests {
                             Effect.CHANGED,
                             List.of(edit.orElseThrow().with(from, to))));
         }
-        return parts;
+        return List.copyOf(parts);
     }
 
     private static boolean isOfOneSetting(ObjectChange change) {

@@ -217,7 +217,7 @@ public final class RequestPlanner {
             for (ObjectChange reverse : parts(part.reversed())) {
                 calls.add(call(reverse, present));
             }
-            return calls;
+            return List.copyOf(calls);
         } catch (NoRequestException irreversible) {
             return List.of();
         }
@@ -238,7 +238,7 @@ public final class RequestPlanner {
         change.settings().stream()
                 .flatMap(it -> it.form().isSet() ? byDirection(it) : Stream.of(it))
                 .forEach(it -> parts.add(new ObjectChange(key, Effect.CHANGED, List.of(it))));
-        return parts;
+        return List.copyOf(parts);
     }
 
     private static Stream<SettingChange> byDirection(SettingChange list) {

@@ -45,7 +45,7 @@ class PullBySettingTest {
     private static final String EDITED = VM.replace("cores: 2", "cores: 16");
     private static final String SIMILAR = VM.replace("0100", "0101");
 
-    private enum Edit {
+    enum Edit {
         COMMITTED,
         UNCOMMITTED
     }
