@@ -294,9 +294,7 @@ class RedactedCopiesTest {
                 "{\"holder\":%d,\"version\":-1,\"timeSeconds\":%d,\"size\":40,\"offset\":30,\"length\":10}"
                         .formatted(worker.pid(), seconds);
         ObjectNode request = StatusJson.tree(search(Sought.text(MARKER)).redaction());
-        request.put("node", "b")
-                .putArray("places")
-                .add(JsonDefaults.builder().build().readTree(place));
+        request.put("node", "b").putArray("places").add(StatusJson.parse(place));
         request.findParents("spared").forEach(text -> ((ObjectNode) text).remove("spared"));
         Redaction pending = StatusJson.read(request, Redaction.class);
         if (hasSearched) {

@@ -23,7 +23,7 @@ import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.data.StoredNode;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
@@ -273,7 +273,7 @@ class DbCommandTest {
         CommandRun run = db("check", "--json");
 
         // then
-        JsonNode answer = JsonDefaults.builder().build().readTree(run.out());
+        JsonNode answer = StatusJson.parse(run.out());
         assertFalse(answer.get("intact").asBoolean());
         assertTrue(answer.get("findings").size() > 0);
         assertEquals(1, run.status());
@@ -320,7 +320,7 @@ class DbCommandTest {
                 "begins with an empty tree; is read-only until it has the tree of cluster home";
         assertEquals(1, after.status());
         assertTrue(after.out().contains("config.db: missing\nnext start: " + joins), after.out());
-        JsonNode answer = JsonDefaults.builder().build().readTree(json.out());
+        JsonNode answer = StatusJson.parse(json.out());
         assertEquals(joins, answer.get("nextStart").asString());
         assertFalse(answer.get("intact").asBoolean());
         assertFalse(Files.exists(node.resolve("config.db")));

@@ -15,9 +15,9 @@ import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.RecordingCheck;
-import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Mode;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.tab.HistoryTab;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -283,6 +283,6 @@ class GapTest {
     }
 
     private static JsonNode json(CommandRun run) throws IOException {
-        return JsonDefaults.builder().build().readTree(run.out());
+        return StatusJson.parse(run.out());
     }
 }

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
@@ -256,7 +256,7 @@ class HistoryCommandTest {
         assertEquals("    19  2024-11-22  a   storage a       type dir -> nfs", ofAll.get(1));
         assertEquals("    20  2024-11-22  a   file other.cfg  created", ofAll.get(2));
         List<String> objects = asJson.out().lines().toList();
-        JsonNode last = JsonDefaults.builder().build().readTree(objects.get(objects.size() - 1));
+        JsonNode last = StatusJson.parse(objects.get(objects.size() - 1));
         assertEquals(20, last.get("index").asInt());
         assertEquals(17, last.get("firstIndex").asInt());
     }
@@ -316,7 +316,7 @@ class HistoryCommandTest {
         // then
         List<String> lines = history.lines().toList();
         assertEquals(2, lines.size(), history);
-        JsonNode first = JsonDefaults.builder().build().readTree(lines.get(0));
+        JsonNode first = StatusJson.parse(lines.get(0));
         assertEquals("create", first.get("kind").asString());
         assertEquals("storage.cfg", first.get("path").asString());
         assertEquals(17, first.get("index").asInt());
@@ -337,15 +337,14 @@ class HistoryCommandTest {
         // then
         List<String> lines = run.out().lines().toList();
         assertEquals(2, lines.size(), run::toString);
-        JsonNode move = JsonDefaults.builder().build().readTree(lines.get(0));
+        JsonNode move = StatusJson.parse(lines.get(0));
         assertEquals(10, move.get("index").asLong());
         assertEquals("rename", move.get("kind").asString());
         assertEquals(ON_A, move.get("path").asString());
         assertEquals(ON_B, move.get("to").asString());
         assertEquals("a", move.get("nodeName").asString());
         assertEquals(21, move.get("bytesBefore").asInt());
-        assertTrue(
-                JsonDefaults.builder().build().readTree(lines.get(1)).get("bytesAfter").isNull());
+        assertTrue(StatusJson.parse(lines.get(1)).get("bytesAfter").isNull());
     }
 
     @Test
@@ -588,12 +587,10 @@ class HistoryCommandTest {
         // then
         List<String> lines = seen.toString().lines().toList();
         assertEquals(2, lines.size(), seen::toString);
-        JsonNode first = JsonDefaults.builder().build().readTree(lines.get(0));
+        JsonNode first = StatusJson.parse(lines.get(0));
         assertEquals(10, first.get("index").asInt());
         assertEquals("a", first.get("nodeName").asString()); // known only from entry 13 on
-        assertEquals(
-                "delete",
-                JsonDefaults.builder().build().readTree(lines.get(1)).get("kind").asString());
+        assertEquals("delete", StatusJson.parse(lines.get(1)).get("kind").asString());
     }
 
     @Test
@@ -646,8 +643,7 @@ class HistoryCommandTest {
         List<String> lines = Files.readAllLines(ran);
         assertEquals(5, lines.size(), lines::toString);
         assertEquals("4", lines.get(0));
-        assertEquals(
-                10, JsonDefaults.builder().build().readTree(lines.get(4)).get("index").asInt());
+        assertEquals(10, StatusJson.parse(lines.get(4)).get("index").asInt());
     }
 
     /** Watches from entry 7 on, until that has been seen. */

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.text.EntryText;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Entry;
@@ -65,7 +65,7 @@ class JournalCommandTest {
         // then
         List<String> lines = run.out().lines().toList();
         assertEquals(2, lines.size());
-        JsonNode entry = JsonDefaults.builder().build().readTree(lines.get(0));
+        JsonNode entry = StatusJson.parse(lines.get(0));
         assertEquals(19, entry.get("index").asLong());
         assertEquals("not found", entry.get("refused").asString());
     }
@@ -95,7 +95,7 @@ class JournalCommandTest {
     @Test
     void shouldTellSizeAndReachAsStat() throws Exception {
         // when
-        JsonNode stat = JsonDefaults.builder().build().readTree(journal("stat", "--json").out());
+        JsonNode stat = StatusJson.parse(journal("stat", "--json").out());
 
         // then
         assertEquals(1, stat.get("firstIndex").asLong());
@@ -116,7 +116,7 @@ class JournalCommandTest {
         }
 
         // when
-        JsonNode stat = JsonDefaults.builder().build().readTree(journal("stat", "--json").out());
+        JsonNode stat = StatusJson.parse(journal("stat", "--json").out());
 
         // then
         assertEquals("2026-11-22T15:04:05.678Z", stat.get("newestEntry").asString());

@@ -19,7 +19,7 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.LogSearch;
 import org.jpmxcfs.fuse.history.LogWatch;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
@@ -260,8 +260,7 @@ class LogCommandTest {
     void jsonHasTheFieldsOfATask() throws IOException {
         log(ERROR, "b", "bob@pve!ci", "end task " + STOP + " got timeout");
 
-        JsonNode action =
-                JsonDefaults.builder().build().readTree(run("--json").out()).path("action");
+        JsonNode action = StatusJson.parse(run("--json").out()).path("action");
 
         assertEquals(
                 "{\"type\":\"qmstop\",\"user\":\"bob@pve!ci\",\"guests\":[100],"
@@ -285,7 +284,7 @@ class LogCommandTest {
     void jsonHasTheLettersThatAClientHasEscaped() throws IOException {
         log("update VM 100: -name M\\u00fcller");
 
-        JsonNode line = JsonDefaults.builder().build().readTree(run("--json").out());
+        JsonNode line = StatusJson.parse(run("--json").out());
 
         assertEquals("update VM 100: -name M\u00fcller", line.path("msg").asString());
     }

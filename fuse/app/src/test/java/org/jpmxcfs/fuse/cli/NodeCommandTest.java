@@ -33,7 +33,7 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.data.StoredLimits;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.NeedsRoot;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -612,7 +612,7 @@ class NodeCommandTest {
                         run("node", "show", archive.toString(), "--json", "--root=" + fresh));
 
         // then
-        JsonNode json = JsonDefaults.builder().build().readTree(shown.out());
+        JsonNode json = StatusJson.parse(shown.out());
         assertEquals(1, json.get("tree").get("guests").asInt());
         assertEquals("single", json.get("kind").asString());
         assertTrue(

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.StoredNode;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
@@ -66,10 +66,7 @@ class ReplayDifferenceTest {
         store(EIGHT_CORES, NO_EFFECT);
 
         assertRefused(DIFFERENCE, CommandRun.on(data, "journal", "verify"));
-        JsonNode json =
-                JsonDefaults.builder()
-                        .build()
-                        .readTree(CommandRun.on(data, "journal", "verify", "--json").out());
+        JsonNode json = StatusJson.parse(CommandRun.on(data, "journal", "verify", "--json").out());
 
         assertFalse(json.get("intact").asBoolean());
         assertTrue(json.get("verdict").asString().contains(DIFFERENCE), json::toString);

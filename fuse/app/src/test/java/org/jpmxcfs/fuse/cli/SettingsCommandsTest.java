@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,11 +106,7 @@ class SettingsCommandsTest {
         CommandRun run =
                 CommandRun.of("history", "--json", "--objects", "-n", "1", "--data-dir=" + other);
 
-        JsonNode setting =
-                JsonDefaults.builder()
-                        .build()
-                        .readTree(run.out())
-                        .at("/files/0/objects/0/settings/0");
+        JsonNode setting = StatusJson.parse(run.out()).at("/files/0/objects/0/settings/0");
         assertEquals(5_000, setting.get("before").asString().lines().count());
         assertEquals(5_001, setting.get("after").asString().lines().count());
     }
@@ -273,7 +269,7 @@ class SettingsCommandsTest {
     }
 
     private static JsonNode json(String... words) throws IOException {
-        return JsonDefaults.builder().build().readTree(run(words).out());
+        return StatusJson.parse(run(words).out());
     }
 
     private static CommandRun run(String... words) {

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.OpenPast;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterEach;
@@ -249,6 +249,6 @@ class DescriptionTest {
     }
 
     private static JsonNode parse(String text) throws Exception {
-        return JsonDefaults.builder().build().readTree(text);
+        return StatusJson.parse(text);
     }
 }

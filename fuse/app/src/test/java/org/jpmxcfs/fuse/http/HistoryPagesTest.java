@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
@@ -283,7 +283,7 @@ class HistoryPagesTest {
     private JsonNode restore(int status, String question) throws Exception {
         HttpResponse<String> answer = client.send("POST", "/api/v1/restore", question);
         assertEquals(status, answer.statusCode(), answer::body);
-        return JsonDefaults.builder().build().readTree(answer.body());
+        return StatusJson.parse(answer.body());
     }
 
     private static List<Long> indexes(JsonNode history) {

@@ -40,9 +40,9 @@ import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.http.page.WebServer;
 import org.jpmxcfs.fuse.proxmox.check.TreeCheck;
 import org.jpmxcfs.fuse.status.ChangeTimes;
-import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -170,8 +170,7 @@ final class ServedNode implements AutoCloseable {
         HttpResponse<String> answer = loginWith(code);
         assertEquals(200, answer.statusCode(), answer::body);
         String cookie = answer.headers().firstValue("set-cookie").orElseThrow();
-        String csrf =
-                JsonDefaults.builder().build().readTree(answer.body()).get("csrfToken").asString();
+        String csrf = StatusJson.parse(answer.body()).get("csrfToken").asString();
         return new Client("cookie", cookie.substring(0, cookie.indexOf(';')), csrf);
     }
 
@@ -295,7 +294,7 @@ final class ServedNode implements AutoCloseable {
         JsonNode json(String path) throws Exception {
             HttpResponse<String> answer = get("/api/v1" + path);
             assertEquals(200, answer.statusCode(), answer::body);
-            return JsonDefaults.builder().build().readTree(answer.body());
+            return StatusJson.parse(answer.body());
         }
 
         HttpResponse<String> send(String method, String path, String body) throws Exception {

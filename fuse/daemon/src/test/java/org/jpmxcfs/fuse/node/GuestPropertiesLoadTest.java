@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntSupplier;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -70,9 +70,7 @@ class GuestPropertiesLoadTest {
             byte[] message = Messages.property(0, "lock");
             Client root = new Client(0, 1, Access.READ_WRITE);
             IpcResponse answer = service.answer(root, message);
-            assertEquals(
-                    GUESTS / LOCKED_EACH,
-                    JsonDefaults.builder().build().readTree(answer.data()).size());
+            assertEquals(GUESTS / LOCKED_EACH, StatusJson.parse(answer.data()).size());
 
             // when
             double pass = shortestMillis(this::passOverAllBytes);

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.Flock;
@@ -158,7 +158,7 @@ class FamiliarIT {
         assertTrue(refused.err().contains("--move-stray"), refused::toString);
         assertFalse(Files.exists(daemon.mount("nodes")));
         String list = daemon.runOnData("stray", "list", "--json").requireSuccess().out();
-        String find = JsonDefaults.builder().build().readTree(list).path("found").asString();
+        String find = StatusJson.parse(list).path("found").asString();
         Files.writeString(daemon.mount("differs"), "ours");
 
         CommandRun take = daemon.runOnData("stray", "take", find, "--mount=" + daemon.mount());

@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.ToIntFunction;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.ipc.qb.AsUser;
 import org.jpmxcfs.transport.ipc.qb.QbClient;
@@ -225,6 +225,6 @@ class IpcIT {
     }
 
     static JsonNode json(byte[] text) throws IOException {
-        return JsonDefaults.builder().build().readTree(text);
+        return StatusJson.parse(text);
     }
 }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.it.cluster.Writes;
-import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.util.ShellWord;
@@ -316,12 +316,12 @@ class MountIT {
     }
 
     private JsonNode builtIn(String name) throws IOException {
-        return JsonDefaults.builder().build().readTree(Files.readAllBytes(daemon.mount(name)));
+        return StatusJson.parse(Files.readAllBytes(daemon.mount(name)));
     }
 
     private long lastOfJournal() throws IOException {
         String stat = daemon.runOnData("journal", "stat", "--json").requireSuccess().out();
-        return JsonDefaults.builder().build().readTree(stat).get("lastIndex").asLong();
+        return StatusJson.parse(stat).get("lastIndex").asLong();
     }
 
     private Path createFiles(String name, int count) throws IOException {

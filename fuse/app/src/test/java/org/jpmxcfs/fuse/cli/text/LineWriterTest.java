@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.io.StringWriter;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -32,7 +32,7 @@ class LineWriterTest {
 
         String printed = out.toString();
         assertEquals("{\n  \"name\" : \"\\u009b2K\\u202eb\"\n}\n", printed);
-        assertEquals(object, JsonDefaults.builder().build().readTree(printed));
+        assertEquals(object, StatusJson.parse(printed));
     }
 
     @Test

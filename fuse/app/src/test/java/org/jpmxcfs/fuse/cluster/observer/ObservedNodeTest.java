@@ -31,8 +31,8 @@ import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
-import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.PmxcfsState;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Location;
@@ -684,8 +684,7 @@ class ObservedNodeTest {
         awaitEquality();
 
         // then
-        JsonNode last =
-                JsonDefaults.builder().build().readTree(history("nodes", "--json", "-n", "1"));
+        JsonNode last = StatusJson.parse(history("nodes", "--json", "-n", "1"));
         JsonNode by = last.path("by");
         assertEquals(
                 expected,

@@ -12,7 +12,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -289,7 +289,7 @@ class RequestUsersTest {
     private List<String> clients(String option) throws IOException {
         List<String> clients = new ArrayList<>();
         for (String line : node.history("--json", option)) {
-            clients.add(JsonDefaults.builder().build().readTree(line).path("client").asString());
+            clients.add(StatusJson.parse(line).path("client").asString());
         }
         return clients;
     }
@@ -325,7 +325,7 @@ class RequestUsersTest {
     private String users(String... options) throws IOException {
         List<String> users = new ArrayList<>();
         for (String line : node.history(options)) {
-            users.add(JsonDefaults.builder().build().readTree(line).at("/by/user").asString());
+            users.add(StatusJson.parse(line).at("/by/user").asString());
         }
         return String.join(" ", users);
     }

@@ -38,7 +38,6 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.Leaderless;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
-import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Limits;
@@ -813,7 +812,7 @@ class EnrolmentTest {
     }
 
     private static String fieldsOf(byte[] message) throws IOException {
-        Iterable<String> names = JsonDefaults.builder().build().readTree(message).propertyNames();
+        Iterable<String> names = StatusJson.parse(message).propertyNames();
         return String.join(" ", names);
     }
 

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.MemberList;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -137,8 +137,6 @@ class PolledFilesTest {
     }
 
     private static JsonNode json(VirtualFile file) throws IOException {
-        return JsonDefaults.builder()
-                .build()
-                .readTree(new String(file.content(), StandardCharsets.UTF_8));
+        return StatusJson.parse(new String(file.content(), StandardCharsets.UTF_8));
     }
 }

@@ -32,7 +32,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.Snapshot;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
@@ -456,10 +456,10 @@ class ClusterIT {
     private static JsonNode recorded(String name) throws IOException {
         Path sample =
                 Path.of("../mount/src/test/resources/conformance/json/cluster-" + name + ".json");
-        return JsonDefaults.builder().build().readTree(Files.readString(sample, US_ASCII));
+        return StatusJson.parse(Files.readString(sample, US_ASCII));
     }
 
     private static JsonNode json(Path file) throws IOException {
-        return JsonDefaults.builder().build().readTree(Files.readAllBytes(file));
+        return StatusJson.parse(Files.readAllBytes(file));
     }
 }

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jpmxcfs.fuse.status.JsonDefaults;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.transport.ipc.Messages;
@@ -247,6 +247,6 @@ class FiveNodesIT {
     }
 
     private static JsonNode json(Path file) throws IOException {
-        return JsonDefaults.builder().build().readTree(Files.readAllBytes(file));
+        return StatusJson.parse(Files.readAllBytes(file));
     }
 }

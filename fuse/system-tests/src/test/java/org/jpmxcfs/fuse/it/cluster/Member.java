@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.InProcess;
-import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.RaftStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import tools.jackson.databind.JsonNode;
 
@@ -127,7 +127,7 @@ public final class Member implements AutoCloseable {
         if (compared.status() != 0) {
             return false; // there may be no leader at this moment
         }
-        JsonNode members = JsonDefaults.builder().build().readTree(compared.out()).get("members");
+        JsonNode members = StatusJson.parse(compared.out()).get("members");
         Set<String> digests = new HashSet<>();
         members.forEach(member -> digests.add(member.path("digest").asString()));
         return members.size() == count && digests.size() == 1 && !digests.contains("");
