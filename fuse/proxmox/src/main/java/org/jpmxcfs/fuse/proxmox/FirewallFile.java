@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.FirewallLine.Header;
 
 /**
@@ -253,8 +254,12 @@ public final class FirewallFile {
 
     /** Whether a rule names a port, which is then a decision of the administrator. */
     public boolean hasRuleAbout(int port) {
+        return rulesAbout(port).findAny().isPresent();
+    }
+
+    Stream<FirewallRule> rulesAbout(int port) {
         return rules.values().stream()
-                .anyMatch(rule -> Integer.toString(port).equals(rule.conditions().get("dport")));
+                .filter(rule -> Integer.toString(port).equals(rule.conditions().get("dport")));
     }
 
     /** Whether a connection is stopped before all rules. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.ClusterLock;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -17,7 +18,7 @@ import org.jpmxcfs.fuse.proxmox.AddressRange;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.FirewallFile.Connection;
 import org.jpmxcfs.fuse.proxmox.FirewallFile.Direction;
-import org.jpmxcfs.fuse.proxmox.OwnPortRule;
+import org.jpmxcfs.fuse.proxmox.MemberFirewall;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
@@ -29,9 +30,14 @@ import org.jpmxcfs.transport.corosync.conf.LinkTable;
  * firewall opens the ports of Corosync by itself, and not this program's.
  */
 public final class PortRules {
-    public static final String PATH = OwnPortRule.PATH;
+    public static final String PATH = FirewallFile.OF_CLUSTER;
 
     private static final String HEADER = "[RULES]";
+
+    /** The form of the rules that this class writes. */
+    private static final Pattern OWN_RULE =
+            Pattern.compile(
+                    "(?m)^(IN ACCEPT -source|OUT ACCEPT -dest) [0-9a-f.:/]+ -p tcp -dport \\d+ -log nolog$");
 
     // A status asks for the risk every few seconds, and an IP set can have thousands of lines.
     private static List<Object> lastInput = List.of(); // guarded by the class
@@ -80,7 +86,7 @@ public final class PortRules {
     private static Set<String> missingRules(String present, List<LinkAddress> own) {
         FirewallFile all = FirewallFile.of(present, Optional.empty());
         FirewallFile foreign =
-                FirewallFile.of(OwnPortRule.FORM.matcher(present).replaceAll(""), Optional.empty());
+                FirewallFile.of(OWN_RULE.matcher(present).replaceAll(""), Optional.empty());
         Set<String> missing = new LinkedHashSet<>();
         for (LinkAddress address : own) {
             int port = address.port();
@@ -110,24 +116,18 @@ public final class PortRules {
             List<Member> members,
             LinkTable links) {
         String clusterText = files.apply(PATH).map(Names::ofBytes).orElse("");
-        String hostText = files.apply(hostPath(self)).map(Names::ofBytes).orElse("");
+        String hostText = files.apply(MemberFirewall.hostPath(self)).map(Names::ofBytes).orElse("");
         List<Object> input = List.of(clusterText, hostText, self, List.copyOf(members), links);
         if (!input.equals(lastInput)) {
-            FirewallFile cluster = FirewallFile.of(clusterText, Optional.empty());
-            FirewallFile host = FirewallFile.of(hostText, Optional.of(cluster));
-            lastRisk = findRisk(cluster, host, self, members, links);
+            lastRisk = findRisk(MemberFirewall.of(clusterText, hostText), self, members, links);
             lastInput = input;
         }
         return lastRisk;
     }
 
     private static String findRisk(
-            FirewallFile cluster,
-            FirewallFile host,
-            Member self,
-            List<Member> members,
-            LinkTable links) {
-        if (!cluster.isOn(false) || !host.isOn(true)) {
+            MemberFirewall firewall, Member self, List<Member> members, LinkTable links) {
+        if (!firewall.isOn()) {
             return "";
         }
         Set<String> peers = new LinkedHashSet<>();
@@ -137,16 +137,18 @@ public final class PortRules {
             if (member.id() == self.id()) {
                 continue;
             }
-            for (Connection connection : connections(links.of(self), links.of(member))) {
-                if (cluster.isBlacklisted(connection)) {
+            for (Connection connection :
+                    MemberFirewall.connections(links.of(self), links.of(member))) {
+                if (firewall.cluster().isBlacklisted(connection)) {
                     return "Proxmox's firewall stops new connections from %s to %s, and HA reboots nodes without quorum: take that address out of [IPSET blacklist] in %s"
                             .formatted(member.name(), self.name(), PATH);
                 }
-                Optional<Boolean> own = host.decision(connection);
-                if (!own.or(() -> cluster.decision(connection))
-                        .orElseGet(() -> cluster.isAcceptedByPolicy(connection.direction()))) {
+                if (firewall.stops(connection)) {
                     peers.add(member.name());
-                    paths.add(own.isPresent() ? hostPath(self) : PATH);
+                    paths.add(
+                            firewall.host().decision(connection).isPresent()
+                                    ? MemberFirewall.hostPath(self)
+                                    : PATH);
                     rules.add(rule(connection, members, links));
                 }
             }
@@ -159,28 +161,6 @@ public final class PortRules {
                                 String.join(", ", peers),
                                 rules.stream().collect(Collectors.joining("' and '", "'", "'")),
                                 String.join(" and ", paths));
-    }
-
-    private static String hostPath(Member self) {
-        return "nodes/" + self.name() + "/host.fw";
-    }
-
-    /** The connections in both directions on each link that two members share. */
-    private static List<Connection> connections(List<LinkAddress> own, List<LinkAddress> others) {
-        List<Connection> connections = new ArrayList<>();
-        for (LinkAddress one : own) {
-            for (LinkAddress other : others) {
-                InetAddress here = AddressRange.address(one.host()).orElse(null);
-                InetAddress there = AddressRange.address(other.host()).orElse(null);
-                if (one.link() == other.link()
-                        && here != null
-                        && here.getClass().isInstance(there)) {
-                    connections.add(new Connection(Direction.IN, there, here, one.port()));
-                    connections.add(new Connection(Direction.OUT, here, there, other.port()));
-                }
-            }
-        }
-        return connections;
     }
 
     private static String rule(Connection connection, List<Member> members, LinkTable links) {

@@ -10,6 +10,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.undo.plan.ClusterPort;
 import org.jpmxcfs.fuse.history.undo.plan.GuestHistory;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -19,7 +20,6 @@ import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
-import org.jpmxcfs.fuse.proxmox.OwnPortRule;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.RefusedException;
@@ -151,17 +151,18 @@ record FileUndo(
                         || RestorationPlan.haveOtherMembers(present, reversal.content()))) {
             throw new RefusedException(UndoTable.OTHER_MEMBERS, "");
         }
-        if (path.equals(OwnPortRule.PATH)
-                && !named.equals(Optional.of(path))
-                && OwnPortRule.isLost(present, reversal.content())) {
-            throw new RefusedException(
-                    "the change opened the firewall port through which the members of the cluster reach each other",
-                    "the cluster may lose quorum without that firewall rule");
-        }
         if (change.head().isDirectEdit()) {
             draft.noteWay(path, true); // the API may not know what the edit has made unreadable
         }
         put(path, present, reversal);
+        Optional<String> closed =
+                ClusterPort.obstacle(context.target(), path, present, draft.content(path));
+        if (closed.isPresent() && !named.equals(Optional.of(path))) {
+            throw new RefusedException(
+                    closed.get(),
+                    context.options().commandFor(change.head(), Optional.of(path))
+                            + " reverts this file anyway");
+        }
     }
 
     private void planMove(Optional<byte[]> before, Optional<byte[]> after)

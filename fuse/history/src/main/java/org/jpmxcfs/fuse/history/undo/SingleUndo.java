@@ -31,7 +31,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * Plans to take back one change, alone or in a <em>cascade</em>: after the later changes that
  * depend on it, and those that depend on them, newest first.
  *
- * <p>Only this class adds an undo command to a refusal, and only after planning that command.
+ * <p>It adds an undo command to a refusal only after planning that command.
  */
 final class SingleUndo {
     private static final int LISTED_MAX = 10;

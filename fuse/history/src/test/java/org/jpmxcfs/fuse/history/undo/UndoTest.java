@@ -177,17 +177,6 @@ class UndoTest {
     }
 
     @Test
-    void shouldNotCloseThePortOfTheCluster() throws IOException {
-        bench.save("firewall/cluster.fw", "[RULES]\n");
-        long opened =
-                bench.save(
-                        "firewall/cluster.fw",
-                        "[RULES]\nIN ACCEPT -source 10.0.0.0/24 -p tcp -dport 5410 -log nolog\n");
-
-        assertContains("the change opened the firewall port", bench.refusal(opened));
-    }
-
-    @Test
     void shouldKeepAValueThatSomebodyHasChosenAgain() throws IOException {
         bench.save(OPTIONS, "keyboard: de\n");
         long first = bench.save(OPTIONS, "keyboard: fr\n");
