@@ -222,13 +222,11 @@ public record HistoryTab(
             TabRows shown, Subject subject, PageBounds bounds, List<TabChanges.Row> rows)
             throws IOException {
         TabQuery query = shown.query();
-        // With all kinds, a guest also has its permissions and its HA resource.
-        Set<ObjectKind> kinds = query.guest() == 0 ? Set.of() : Set.of(ObjectKind.values());
         long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();
         int count = 0;
         OptionalLong below = bounds.start().below();
         do {
-            ChangeQuery older = ChangeQuery.of(subject, filter(query, below)).ofKinds(kinds);
+            ChangeQuery older = ChangeQuery.of(subject, filter(query, below));
             List<Change> batch = shown.view().newest(older, BATCH_CHANGES);
             for (int i = batch.size() - 1; i >= 0; i--) {
                 ChangeHead head = batch.get(i).head();

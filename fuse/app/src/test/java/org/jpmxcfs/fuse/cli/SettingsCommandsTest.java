@@ -59,10 +59,11 @@ class SettingsCommandsTest {
     void shouldListTheChangesOfAGuestWithoutLocksAndWithWholeNames() {
         assertEquals(
                 """
-                CHANGE  ID        TIME        BY                        OBJECT     WHAT
-                     6  jwsqgtgg  2024-11-22  terraform@pve!production  vm 103 db  created on node1
-                    15  fkgzjrpn  2024-11-22  ops@pve                   vm 103 db  memory 4096 -> 512, net0 bridge vmbr1 -> vmbr2
-                    24  jjjzpxkb  2024-11-22  ops@pve                   vm 103 db  migrated node1 -> node2
+                CHANGE  ID        TIME        BY                        OBJECT                    WHAT
+                     6  jwsqgtgg  2024-11-22  terraform@pve!production  vm 103 db                 created on node1
+                    12  rqcxhvdb  2024-11-22  terraform@pve!production  permission /vms/103 @ops  PVEVMUser granted
+                    15  fkgzjrpn  2024-11-22  ops@pve                   vm 103 db                 memory 4096 -> 512, net0 bridge vmbr1 -> vmbr2
+                    24  jjjzpxkb  2024-11-22  ops@pve                   vm 103 db                 migrated node1 -> node2
                 """,
                 run("history", "db").out());
         assertEquals(List.of(15, 24), numbers("history", "103", "--by=ops"));

@@ -18,8 +18,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  *     object or role; or the name of a change
  * @param scope where the search looks
  * @param withQuiet also changes that {@link ChangeWords#of} has no words for, such as of locks
- * @param kinds of objects; empty for all. A guest also has the permissions on it and its HA
- *     resource, if these kinds are included.
+ * @param kinds of objects; empty for all
  */
 public record ChangeQuery(
         Subject subject,

@@ -29,7 +29,6 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.ChangeQuery.Scope;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -146,12 +145,8 @@ final class ChangeSearch {
         Set<Long> changes = new HashSet<>();
         SortedSet<String> paths = new TreeSet<>();
         List<Subject> subjects = new ArrayList<>(List.of(query.subject()));
-        boolean isOfGuest = query.subject() instanceof Subject.OfGuest;
-        if (isOfGuest && query.kinds().contains(ObjectKind.PERMISSION)) {
-            subjects.add(new Subject.OfPath(UserFile.PATH));
-        }
-        if (isOfGuest && query.kinds().contains(ObjectKind.HA_RESOURCE)) {
-            subjects.add(new Subject.OfPath(ObjectKind.HA_RESOURCE.sectionFile().orElseThrow()));
+        if (query.subject() instanceof Subject.OfGuest) {
+            Subject.OfGuest.SHARED_FILES.forEach(file -> subjects.add(new Subject.OfPath(file)));
         }
         for (Subject subject : subjects) {
             new ChangeSearch(database, ChangeQuery.of(subject, query.filter()))
@@ -255,26 +250,19 @@ final class ChangeSearch {
         }
     }
 
-    /** Its own files, and on request its permissions and its HA resource while it existed. */
+    /** The changes of its own files, and of its parts of shared files while it existed. */
     private void selectGuest(GuestLife guest) {
-        long id = guest.path().id();
-        long end = guest.endIndex().orElse(OPEN);
         List<String> selects = new ArrayList<>();
         List<Object> own = new ArrayList<>(List.of(guest.life()));
         selects.add("SELECT change FROM files WHERE guest = ? AND guest != 0");
-        if (query.kinds().contains(ObjectKind.PERMISSION)) {
-            selects.add(OF_OBJECTS + "o.name > ? AND o.name < ? AND s.entry BETWEEN ? AND ?");
-            Collections.addAll(
-                    own, "/vms/" + id + " ", "/vms/" + id + "!", guest.firstIndex(), end);
-        }
-        if (query.kinds().contains(ObjectKind.HA_RESOURCE)) {
-            selects.add(OF_OBJECTS + "o.name = ? AND o.kind = ? AND s.entry BETWEEN ? AND ?");
-            Collections.addAll(
-                    own,
-                    Long.toString(id),
-                    ObjectKind.HA_RESOURCE.label(),
-                    guest.firstIndex(),
-                    end);
+        if (Subject.OfGuest.SHARED_FILES.stream().anyMatch(query.filter().path())) {
+            for (GuestLife.Period period : guest.periods()) {
+                selects.add(
+                        OF_OBJECTS
+                                + GuestFinder.sharedParts(guest)
+                                + " AND s.entry BETWEEN ? AND ?");
+                Collections.addAll(own, period.firstIndex(), period.endIndex().orElse(OPEN));
+            }
         }
         whereIdIn(String.join(" UNION ", selects), own.toArray());
     }

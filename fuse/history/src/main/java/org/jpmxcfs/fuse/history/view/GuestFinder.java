@@ -120,6 +120,16 @@ public final class GuestFinder {
         return database.first(LIVES + "id = ?", this::read, owner.life()).orElseThrow();
     }
 
+    /** The condition on the table {@code objects o} for a guest's HA resource and permissions. */
+    static String sharedParts(GuestLife guest) {
+        return """
+        o.id IN (
+            SELECT id FROM objects WHERE name = '%1$s' AND kind = 'ha' UNION ALL
+            SELECT id FROM objects WHERE name > '/vms/%1$s ' AND name < '/vms/%1$s!')\
+        """
+                .formatted(guest.path().id());
+    }
+
     private List<GuestLife> everNamed(String name) throws IOException {
         return database.list(
                 LIVES

@@ -1,11 +1,16 @@
 package org.jpmxcfs.fuse.history.view;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.NotThereException;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.PastFiles;
 import org.jpmxcfs.materializer.history.PathVersion;
@@ -47,8 +52,36 @@ public sealed interface Subject {
         }
     }
 
-    /** One guest, with its firewall. */
+    /**
+     * One guest: its configuration, its firewall, its HA resource and its permissions. The last
+     * three name only an id, so they are this guest's while it {@linkplain GuestLife#existsAt
+     * exists}.
+     */
     record OfGuest(GuestLife guest) implements Subject {
+        /** The files that have a part of a guest beside other objects; see {@link #owns}. */
+        public static final List<String> SHARED_FILES =
+                List.of(ObjectKind.HA_RESOURCE.sectionFile().orElseThrow(), UserFile.PATH);
+
+        /** The path of its firewall, which need not exist. */
+        public String firewall() {
+            return "firewall/" + guest.path().id() + ".fw";
+        }
+
+        /** Whether a whole file is its own: its configuration on any node, or its firewall. */
+        public boolean ownsFile(String file) {
+            GuestPath other = GuestPath.parse(file);
+            return other == null ? file.equals(firewall()) : other.id() == guest.path().id();
+        }
+
+        /** Whether an object, or a section of one, is one of its four parts. */
+        public boolean owns(ObjectKey key) {
+            return switch (key.kind()) {
+                case VM, CONTAINER, GUEST_FIREWALL, HA_RESOURCE, PERMISSION ->
+                        key.guest().equals(OptionalLong.of(guest.path().id()));
+                default -> false;
+            };
+        }
+
         @Override
         public String path() {
             return guest.path().toString();
@@ -69,9 +102,7 @@ public sealed interface Subject {
 
         @Override
         public boolean includes(String file) {
-            GuestPath other = GuestPath.parse(file);
-            long id = guest.path().id();
-            return other == null ? file.equals("firewall/" + id + ".fw") : other.id() == id;
+            return ownsFile(file) || SHARED_FILES.contains(file);
         }
 
         @Override

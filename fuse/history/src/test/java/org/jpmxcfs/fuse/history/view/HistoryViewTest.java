@@ -453,6 +453,34 @@ class HistoryViewTest {
     }
 
     @Test
+    void shouldListTheFourPartsOfAGuestWhileItHasItsId() throws IOException {
+        story.later(VIM).edit("firewall/103.fw", "SSH(ACCEPT)", "DROP");
+        story.later(VIM).edit("ha/resources.cfg", "started\n", "stopped\n\nvm: 104\n");
+        story.later(VIM).edit("user.cfg", ":A:\n", ":B:\nacl:1:/vms/1030:ann@pve:A:\n");
+        story.later(VIM).delete(DB);
+        story.later(VIM).save(DB, "name: next\n");
+        story.later(VIM).edit("user.cfg", ":B:", ":C:");
+
+        try (HistoryView view = story.view()) {
+            List<GuestLife> lives = view.guests().withId(103);
+            assertEquals(
+                    """
+                    vim | guest-firewall 103 db: rule IN SSH(ACCEPT) -> IN DROP
+                    vim | ha 103: state started -> stopped
+                    vim | permission /vms/103 ann@pve: A revoked, B granted
+                    vim | vm 103 db: file deleted
+                    """,
+                    told(ChangeQuery.of(new Subject.OfGuest(lives.get(0)), sinceStart())));
+            assertEquals(
+                    """
+                    vim | vm 103 next: created on node1
+                    vim | permission /vms/103 ann@pve: B revoked, C granted
+                    """,
+                    told(ChangeQuery.of(new Subject.OfGuest(lives.get(1)), sinceStart())));
+        }
+    }
+
+    @Test
     void shouldFindAGuestOnWhicheverNodeItIs() throws IOException {
         story.later(VIM).move(DB, vm("node3", 103));
 
