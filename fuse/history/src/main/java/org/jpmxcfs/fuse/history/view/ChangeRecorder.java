@@ -43,6 +43,7 @@ final class ChangeRecorder {
     private final ObjectRecorder objects;
     private final long firstNewEntry;
     private ChangeGrouping grouping = new ChangeGrouping();
+    private long replacedIndex; // the last entry that replaced the database; 0 if none did
 
     /**
      * Continues a view, so that a restart divides no change.
@@ -61,14 +62,16 @@ final class ChangeRecorder {
     void reload() throws IOException {
         ChangeGrouping earlier = grouping;
         grouping = new ChangeGrouping();
+        replacedIndex = database.number("SELECT max(entry) FROM gaps WHERE is_replacement");
         List<OpenChange> newestFirst =
                 database.list(
                         """
                         SELECT %s, (SELECT version FROM steps WHERE entry = c.number) AS last_version
-                        FROM %s ORDER BY c.number DESC LIMIT ?\
+                        FROM %s WHERE c.number >= ? ORDER BY c.number DESC LIMIT ?\
                         """
                                 .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
                         this::reopened,
+                        replacedIndex,
                         ChangeGrouping.OPEN_MAX);
         long firstId = newestFirst.stream().mapToLong(change -> change.id).min().orElse(0);
         for (int i = newestFirst.size() - 1; i >= 0; i--) {
@@ -129,6 +132,14 @@ final class ChangeRecorder {
                 },
                 change.id);
         return change;
+    }
+
+    /**
+     * Whether the database was replaced after a change began. Such a change never continues: the
+     * versions and locks that tie its steps together are used again.
+     */
+    boolean isOfReplacedDatabase(long change) {
+        return change < replacedIndex;
     }
 
     /** The changes before an entry whose first and last step a late author names. */
@@ -259,13 +270,18 @@ final class ChangeRecorder {
                 step.version());
         if (step.transfer().isPresent()) {
             database.run(
-                    "INSERT INTO gaps VALUES (?, ?, ?, ?, ?, ?)",
+                    "INSERT INTO gaps VALUES (?, ?, ?, ?, ?, ?, ?)",
                     entry.index(),
                     step.transfer().get().versionBefore(),
                     step.version(),
                     step.transfer().get().fromMillis(),
                     entry.timeMillis(),
-                    step.transfer().get().isOfDamage() ? 1 : 0);
+                    step.transfer().get().isOfDamage(),
+                    step.transfer().get().isReplacement());
+            if (step.transfer().get().isReplacement()) {
+                grouping = new ChangeGrouping();
+                replacedIndex = entry.index();
+            }
         }
         List<String> paths = new ArrayList<>();
         for (StepReader.Part part : parts) {

@@ -66,8 +66,15 @@ final class StepReader {
      * Why the tree was replaced, and where the history had got to.
      *
      * @param versionBefore see {@link Coverage.Gap}, as {@code fromMillis}
+     * @param isReplacement whether the new tree does not descend from the old one, as when the
+     *     database has gone back. An ordinary transfer only brings steps that this node has missed.
      */
-    record StateTransfer(String reason, long versionBefore, long fromMillis, boolean isOfDamage) {}
+    record StateTransfer(
+            String reason,
+            long versionBefore,
+            long fromMillis,
+            boolean isOfDamage,
+            boolean isReplacement) {}
 
     /**
      * An entry that was applied.
@@ -329,6 +336,7 @@ final class StepReader {
     private Optional<Step> applyTransfer(Entry entry) throws IOException {
         Map<String, RawFile> before = findAll();
         Attributes rootBefore = tree.root();
+        Map<String, Long> versionsBefore = versions();
         boolean isStart = tree.nodeCount() <= 1;
         byte[] authority = authority();
         Set<Long> guestsBefore =
@@ -367,7 +375,10 @@ final class StepReader {
                         change.takeover().cause(NodeNames.of(tree)),
                         isStart || isOtherCluster ? 0 : rootBefore.version(),
                         isStart ? 0 : rootBefore.mtime() * 1_000,
-                        change.takeover().isOfDamage());
+                        change.takeover().isOfDamage(),
+                        // A repair only infers its versions.
+                        !change.takeover().isOfDamage()
+                                && (isOtherCluster || hasGoneBackFrom(versionsBefore)));
         return Optional.of(
                 new Step(
                         entry,
@@ -379,6 +390,19 @@ final class StepReader {
                         Optional.of(transfer),
                         SaveTrace.NONE,
                         step -> Optional.empty()));
+    }
+
+    /** The version of each path, and of the root. */
+    private Map<String, Long> versions() {
+        Map<String, Long> versions = new HashMap<>(Map.of("", tree.version()));
+        tree.entries().forEach(node -> versions.put(tree.pathOf(node.inode()), node.version()));
+        return versions;
+    }
+
+    /** The root alone would not do: it may have passed its old version while nobody recorded. */
+    private boolean hasGoneBackFrom(Map<String, Long> earlier) {
+        return versions().entrySet().stream()
+                .anyMatch(now -> now.getValue() < earlier.getOrDefault(now.getKey(), 0L));
     }
 
     private boolean isPlaceholder(String path) throws IOException {

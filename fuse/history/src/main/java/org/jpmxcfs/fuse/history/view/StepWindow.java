@@ -20,7 +20,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
  * backlog is recorded once, and without a log.
  *
  * <p>Only such an author may regroup steps. Otherwise {@link ChangeBounds} keeps each in its
- * change.
+ * change, unless the database was replaced in between.
  */
 final class StepWindow {
     private static final int PARTS_MAX = 1 << 10;
@@ -167,6 +167,9 @@ final class StepWindow {
 
     private void record(Slot slot) throws IOException {
         OptionalLong kept = bounds.changeOf(slot.index(), slot.step.name());
+        if (kept.isPresent() && recorder.isOfReplacedDatabase(kept.getAsLong())) {
+            kept = OptionalLong.empty(); // it would give the old change this step's author and time
+        }
         long change = recorder.record(slot.step, slot.late, kept);
         if (kept.isEmpty()) {
             bounds.put(slot.index(), slot.step.name(), change, knownIndex);

@@ -8,7 +8,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 22;
+    static final int FORMAT = 23;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -50,7 +50,7 @@ final class ViewSchema {
             -- A row for each state transfer, and one for the journal's base; see Coverage.
             CREATE TABLE gaps (
                 entry INTEGER PRIMARY KEY, version_before INTEGER, version_after INTEGER,
-                from_millis INTEGER, to_millis INTEGER, is_deleted INTEGER);
+                from_millis INTEGER, to_millis INTEGER, is_deleted INTEGER, is_replacement INTEGER);
 
             -- No other change touches a path between its first and last entry. The uids of a guest are
             -- NULL unless it lost or replaced one, and empty where it had none.

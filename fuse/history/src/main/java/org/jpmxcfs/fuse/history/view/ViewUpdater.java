@@ -264,7 +264,7 @@ final class ViewUpdater implements AutoCloseable {
         Tree start = steps.tree();
         if (start.nodeCount() > 1) {
             database.run(
-                    "INSERT INTO gaps VALUES (?, 0, ?, 0, ?, ?)",
+                    "INSERT INTO gaps VALUES (?, 0, ?, 0, ?, ?, 0)",
                     position,
                     start.version(),
                     start.root().mtime() * 1_000,

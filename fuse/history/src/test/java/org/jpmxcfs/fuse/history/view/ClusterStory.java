@@ -215,20 +215,26 @@ public final class ClusterStory implements AutoCloseable {
     }
 
     public ClusterStory takeOver() throws IOException {
-        return takeOver(Transfer.Source.NODE, 2, "");
+        return takeOver(lastIndex(), Transfer.Source.NODE, 2, "");
+    }
+
+    /** The same if what was missed has happened in a copy of the database as of an entry. */
+    ClusterStory replaceDatabase(long index) throws IOException {
+        return takeOver(index, Transfer.Source.DATABASE, 0, "the database was replaced");
     }
 
     /** The same as an observer does it after a reboot. */
     public ClusterStory takeOverAfterReboot(String... signs) throws IOException {
-        return takeOver(Transfer.Source.DATABASE, 0, PlannedStop.reasonWith(List.of(signs)));
+        return takeOver(
+                lastIndex(), Transfer.Source.DATABASE, 0, PlannedStop.reasonWith(List.of(signs)));
     }
 
-    private ClusterStory takeOver(Transfer.Source source, int sender, String reason)
+    private ClusterStory takeOver(long index, Transfer.Source source, int sender, String reason)
             throws IOException {
         List<Transfer> parts = new ArrayList<>();
         try (OpenPast past = OpenPast.of(data);
                 PastState ours = past.at(lastIndex(), ProgressListener.NONE);
-                PastState theirs = past.at(lastIndex(), ProgressListener.NONE)) {
+                PastState theirs = past.at(index, ProgressListener.NONE)) {
             for (Mutation mutation : unseen) {
                 theirs.replayer()
                         .apply(new Entry(theirs.index() + 1, 0, 0, 0, timeMillis, mutation));
