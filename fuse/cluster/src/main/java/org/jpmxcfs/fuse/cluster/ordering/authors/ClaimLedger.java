@@ -294,7 +294,8 @@ public final class ClaimLedger {
     private List<Integer> nodesOf(Predicate<Claim> isIncomplete) {
         return unnamed.stream()
                 .filter(step -> isRecent(step) && isRunning(step.origin))
-                .filter(step -> !isReported(step) || isIncomplete.test(step.claim))
+                .filter(step ->
+                        !isReported(step) || isAhead(step.origin) || isIncomplete.test(step.claim))
                 .map(step -> step.origin)
                 .distinct()
                 .toList();
@@ -323,6 +324,11 @@ public final class ClaimLedger {
 
     private boolean isReported(Step step) {
         return reports.get(step.origin).version() >= step.claim.version();
+    }
+
+    /** Such a report may be of a database that was replaced since, and then lacks all new steps. */
+    private boolean isAhead(int node) {
+        return reports.get(node).version() > materializer.tree().version();
     }
 
     private boolean isRecent(Step step) {

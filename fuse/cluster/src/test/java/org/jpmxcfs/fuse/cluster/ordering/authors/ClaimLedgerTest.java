@@ -70,6 +70,18 @@ class ClaimLedgerTest {
     }
 
     @Test
+    void shouldAwaitANodeWhoseLastReportIsOfAReplacedDatabase() throws Exception {
+        long formerVersion = two.tree().version() + 100;
+        two.ledger.receive(1, Optional.of(new AuthorReport(true, formerVersion, List.of())));
+
+        one.save(new Author(0, 0, 8, "sed"), "user.cfg", "a");
+
+        assertEquals(List.of(1), two.ledger.awaitedNodes());
+        two.read(one);
+        assertEquals(List.of(), two.ledger.awaitedNodes());
+    }
+
+    @Test
     void shouldNameEachLoggedRequestAsItsOriginDoes() throws Exception {
         // given two requests with the same text, the second with two saves
         long start = one.stored.lastIndex();
