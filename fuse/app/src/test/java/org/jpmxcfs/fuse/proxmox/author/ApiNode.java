@@ -97,7 +97,12 @@ final class ApiNode implements AutoCloseable {
 
     /** Saves a file as Proxmox does. */
     void save(int origin, Author by, String path, String text) {
-        Location temporary = Location.of(path + ".tmp." + node.materializer.tree().version());
+        saveAs(node.materializer.tree().version(), origin, by, path, text);
+    }
+
+    /** The same with this process id in the name of the temporary file. */
+    void saveAs(long pid, int origin, Author by, String path, String text) {
+        Location temporary = Location.of(path + ".tmp." + pid);
         change(origin, by, new Mutation.Create(temporary));
         change(origin, by, new Mutation.Write(temporary, 0, text.getBytes(StandardCharsets.UTF_8)));
         change(origin, by, new Mutation.Rename(temporary, Location.of(path)));

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestUsersTest {
     private static final DateTimeFormatter TIME =
@@ -169,6 +170,46 @@ class RequestUsersTest {
 
         // then
         assertEquals(expected, users());
+    }
+
+    /** Each request is "PATH FILE...", and saves these files under one lock. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pools user.cfg; pools/prod user.cfg; access/groups user.cfg",
+                "access/users/ann@pve/token/ci priv/token.cfg user.cfg; access/acl user.cfg"
+            })
+    void shouldListOneChangeForEachRequestOfAScriptThatIsFasterThanTheObserver(String script)
+            throws IOException {
+        // given
+        Author worker = new Author(0, Author.NO_LOGIN, 1, "pvedaemon worke");
+        Location lock = Location.of("priv/lock/file-user_cfg");
+        for (String directory : List.of("priv", "priv/lock")) {
+            node.change(1, Author.UNKNOWN, new Mutation.MakeDirectory(Location.of(directory)));
+        }
+        long before = node.lastIndex();
+        node.isObserver = true;
+
+        // when
+        List<String> expected = new ArrayList<>();
+        for (String request : script.split("; ", -1)) {
+            List<String> words = List.of(request.split(" ", -1));
+            node.log(line("ann").replace("/access/acl", words.get(0)));
+            node.change(1, worker, new Mutation.MakeDirectory(lock));
+            for (String file : words.subList(1, words.size())) {
+                node.saveAs(worker.pid(), 1, worker, file, "group:g" + saveCount++ + ":::\n");
+            }
+            expected.add("ann " + node.lastIndex());
+            node.change(1, worker, new Mutation.Delete(lock));
+        }
+        node.pass(20_000);
+
+        // then
+        assertEquals(
+                expected,
+                node.changesAfter(before).stream()
+                        .map(change -> change.head().author() + " " + change.head().number())
+                        .toList());
     }
 
     /** Bob's second save is found a second later than his line. */

@@ -111,6 +111,11 @@ final class RequestMatching {
             return first.by.pid();
         }
 
+        /** Whether both are certainly of one request. The other one may be null. */
+        boolean sharesRequestWith(Save other) {
+            return other != null && settled.size() == 1 && settled.equals(other.settled);
+        }
+
         boolean canBeOf(Logged line) {
             Request request = line.request;
             long laterSeconds = request.seconds() - last.seconds;
@@ -151,17 +156,18 @@ final class RequestMatching {
     }
 
     /**
-     * The users that have become certain, one for all files of a request.
+     * The users that have become certain. Saves share a match only if one request alone can have
+     * made them, because the history shows a match as one change.
      *
      * @param knownMillis all saves before this time have been added
      */
     List<Match> decide(long nowMillis, long knownMillis) {
         Map<Subject, Explanations> explained = new HashMap<>();
-        Map<Integer, Logged> continued = new HashMap<>(); // by worker: of its last save, if named
+        Map<Integer, Save> named = new HashMap<>(); // by worker: its last save, if that is named
         List<Match> matches = new ArrayList<>();
         for (Save save : List.copyOf(saves)) {
             save.isDecided |= nowMillis / 1000 - save.last.seconds > DECIDED_SECONDS_MAX;
-            Logged previous = continued.remove(save.worker());
+            Save previous = named.remove(save.worker());
             if (save.isDecided) {
                 continue;
             }
@@ -176,14 +182,12 @@ final class RequestMatching {
                 Author by = save.first.by.workingFor(user, common(save, Request::text));
                 long firstIndex = save.first.firstIndex;
                 Match last =
-                        save.settled.get(0).equals(previous)
-                                ? matches.get(matches.size() - 1)
-                                : null;
+                        save.sharesRequestWith(previous) ? matches.get(matches.size() - 1) : null;
                 if (last != null && last.by.equals(by) && last.client.equals(client)) {
                     firstIndex = matches.remove(matches.size() - 1).firstIndex;
                 }
                 matches.add(new Match(firstIndex, save.last.lastIndex, by, client));
-                continued.put(save.worker(), save.settled.get(0));
+                named.put(save.worker(), save);
             }
         }
         // A clock may have been set back.
