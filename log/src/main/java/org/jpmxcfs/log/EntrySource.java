@@ -43,7 +43,7 @@ public interface EntrySource {
             try (JournalReader reader = reader(from)) {
                 for (long next = from; next <= last; next++) {
                     Entry entry = reader.next();
-                    if (entry != null && entry.timeMillis() != 0) {
+                    if (entry != null && entry.hasTime()) {
                         timeMillis = entry.timeMillis();
                     }
                 }

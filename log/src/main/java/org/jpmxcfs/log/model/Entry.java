@@ -24,6 +24,11 @@ public record Entry(
         this(index, term, origin, requestId, timeMillis, Author.UNKNOWN, mutation);
     }
 
+    /** False for the entries that a Raft leader adds on its own, since its core has no clock. */
+    public boolean hasTime() {
+        return timeMillis != 0;
+    }
+
     /** Modification time of what it touches: whole seconds, unsigned 32 bit. */
     public long timeSeconds() {
         return Math.floorDiv(timeMillis, 1000L) & Limits.U32_MAX;

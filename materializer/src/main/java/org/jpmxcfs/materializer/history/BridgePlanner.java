@@ -422,9 +422,13 @@ public final class BridgePlanner {
             laterIndex = rangeAfter(laterIndex - 1).orElseThrow().last() + 1;
         }
         Optional<Entry> later = readable(laterIndex);
+        Optional<Entry> dated = later;
+        while (dated.isPresent() && !dated.get().hasTime()) {
+            dated = readable(dated.get().index() + 1);
+        }
         long lastWriteMillis = Math.min(database.root().mtime() * 1_000, databaseMillis);
         long millis =
-                later.map(Entry::timeMillis)
+                dated.map(Entry::timeMillis)
                         .orElse(
                                 Math.max(
                                         lastWriteMillis,

@@ -148,7 +148,7 @@ final class TimeLookup {
                 last,
                 (entry, place) -> {
                     long segment = place == null ? 0 : place.segment();
-                    if (!isCopiedLine(entry)) {
+                    if (entry.hasTime() && !isCopiedLine(entry)) {
                         search.add(entry.index(), entry.origin(), entry.timeMillis(), segment);
                     }
                     return true;

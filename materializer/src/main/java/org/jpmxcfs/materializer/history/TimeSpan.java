@@ -13,9 +13,9 @@ import org.jpmxcfs.log.model.Entry;
  * without reading them all. It records the oldest and the newest time, whether the times are in
  * order, and marks at regular intervals from which a search can start to read.
  *
- * <p>Times are <em>in order</em> if no entry is older than an earlier entry by more than the
- * tolerated skew between the nodes' clocks. A mark holds the newest time up to its entry, so the
- * times of the marks never decrease, even if those of the entries do.
+ * <p>Times are <em>in order</em> if each entry has one, and none is older than an earlier entry by
+ * more than the tolerated skew between the nodes' clocks. A mark holds the newest time up to its
+ * entry, so the times of the marks never decrease, even if those of the entries do.
  *
  * <p>This class is not thread-safe.
  */
@@ -37,7 +37,7 @@ final class TimeSpan {
 
     /** Takes the next entry. Its position may be null. */
     void add(Entry entry, RecordPosition place) {
-        isInOrder &= follows(entry.timeMillis(), newestMillis);
+        isInOrder &= entry.hasTime() && follows(entry.timeMillis(), newestMillis);
         oldestMillis = Math.min(oldestMillis, entry.timeMillis());
         newestMillis = Math.max(newestMillis, entry.timeMillis());
         if (place != null && entry.index() % MARK_EVERY_ENTRIES == 0) {

@@ -3,7 +3,6 @@ package org.jpmxcfs.materializer.history;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.NavigableSet;
@@ -225,8 +224,7 @@ public final class Timeline implements AutoCloseable {
             return false;
         }
         try (JournalReader reader = entriesFrom(index + 1)) {
-            Entry next = reader.next();
-            return next != null && next.timeMillis() > timeMillis;
+            return reader.nextTime().filter(next -> next.toEpochMilli() > timeMillis).isPresent();
         }
     }
 
@@ -239,8 +237,9 @@ public final class Timeline implements AutoCloseable {
 
     private String timeTextOf(long index) throws IOException {
         try (JournalReader reader = entriesFrom(index)) {
-            Instant time = Instant.ofEpochMilli(reader.next().timeMillis());
-            return "%tF %<tT".formatted(time.atZone(ZoneId.systemDefault()));
+            return reader.nextTime()
+                    .map(time -> "%tF %<tT".formatted(time.atZone(ZoneId.systemDefault())))
+                    .orElse("an unknown time");
         }
     }
 

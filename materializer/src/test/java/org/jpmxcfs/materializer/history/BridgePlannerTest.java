@@ -204,6 +204,20 @@ class BridgePlannerTest {
     }
 
     @Test
+    void shouldDateABridgeThatEndsAtAnElection() throws IOException {
+        story.create("replaced", "first");
+        EntryRange range = lose(() -> story.replace("replaced", "second").create("other", "text"));
+        story.journal.append(new Entry(range.last() + 1, 1, 1, 0, 0, new Mutation.TermOpened()));
+        story.replace("replaced", "third");
+
+        Bridge bridge = plan(written(), List.of(range)).orElseThrow().get(0);
+
+        assertEquals(
+                written().get((int) range.last() + 1).timeMillis(),
+                bridge.entry(bridge.lastIndex()).timeMillis());
+    }
+
+    @Test
     void shouldKeepAllReadableEntriesIfTheRangeHasRoom() throws IOException {
         story.create("kept", "same").create("replaced", "first");
         EntryRange range = lose(() -> story.replace("replaced", "second").create("moved", "text"));

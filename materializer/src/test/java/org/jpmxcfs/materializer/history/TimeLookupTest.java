@@ -113,6 +113,26 @@ class TimeLookupTest {
         assertEquals(1, found);
     }
 
+    @Test
+    void shouldNotTakeAnEntryWithoutATimeForAWrongClock() throws IOException {
+        // given an election before each of two changes
+        long hour = 3_600_000;
+        for (int term = 1; term <= 2; term++) {
+            Mutation change = new Mutation.Delete(Location.of("none"));
+            journal.append(new Entry(2 * term - 1, term, term, 0, 0, new Mutation.TermOpened()));
+            journal.append(new Entry(2 * term, term, 1, 0, 2 * term * hour, change));
+        }
+        EntrySource entries = journal.snapshot(4);
+        HistoryIndex index = HistoryIndex.open(HistoryIndex.in(dir), journal.id(), entries, 0);
+
+        // then
+        assertEquals(
+                new Timeline.EntryAtTime(2, false),
+                new TimeLookup(entries, index, 0).find(3 * hour, FUTURE, 4));
+        assertEquals(
+                TimeSearch.NONE, new TimeLookup(entries, index, 0).find(hour, FUTURE, 2).index());
+    }
+
     private long anyTime() {
         return times.get(random.nextInt(times.size())) + random.nextInt(3) - 1;
     }

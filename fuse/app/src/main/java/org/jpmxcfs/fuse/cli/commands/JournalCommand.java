@@ -199,13 +199,8 @@ public final class JournalCommand extends CommandGroup {
     /** The time of the first entry that has a time. */
     private static Optional<Instant> oldestTime(ReadOnlyJournal journal) throws IOException {
         try (JournalReader reader = journal.reader(journal.firstIndex())) {
-            for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
-                if (entry.timeMillis() != 0) {
-                    return Optional.of(Instant.ofEpochMilli(entry.timeMillis()));
-                }
-            }
+            return reader.nextTime();
         }
-        return Optional.empty();
     }
 
     @Command(

@@ -64,9 +64,11 @@ public final class EntryText {
         ObjectNode mutation = fields(entry.mutation());
         String line =
                 String.format(
-                        "%10d  %s  %-20s  %4s  %-8s  %s",
+                        "%10d  %-23s  %-20s  %4s  %-8s  %s",
                         entry.index(),
-                        TIME.format(Instant.ofEpochMilli(entry.timeMillis()).atZone(zone)),
+                        entry.hasTime()
+                                ? TIME.format(Instant.ofEpochMilli(entry.timeMillis()).atZone(zone))
+                                : "-",
                         authors.withProcess(entry.by()),
                         Integer.toUnsignedString(entry.origin()),
                         mutation.get("kind").asString(),

@@ -30,6 +30,15 @@ class EntryTextTest {
                     new Mutation.LogMessage(6, 42, "pve1", "root@pam", "pvedaemon", "hello"));
 
     @Test
+    void shouldPrintNoDateForAnEntryWithoutATime() {
+        Entry election = new Entry(1, 2, 3, 0, 0, new Mutation.TermOpened());
+
+        String line = new EntryText(ZoneOffset.UTC).line(election, null);
+
+        assertEquals("         1  -" + " ".repeat(24), line.substring(0, 37));
+    }
+
+    @Test
     void shouldWriteEachKindAsALineForPeople() {
         // given
         EntryText entryText = new EntryText(ZoneOffset.UTC);
