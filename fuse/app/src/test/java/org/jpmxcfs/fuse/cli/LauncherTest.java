@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher in an installed layout, with a script in the place of Java. */
 class LauncherTest {
@@ -51,6 +54,7 @@ class LauncherTest {
 
     private String mountTimeout = "" + SECONDS_MAX;
     private String javaOptions = "";
+    private Map<String, String> variables = Map.of();
     private Path crashes;
 
     @BeforeEach
@@ -320,6 +324,31 @@ class LauncherTest {
         assertEquals("second\n", launch("journal", "repair").out());
         assertEquals("first\n", launch("journal", "stat").out());
         assertEquals("first\n", launch("journal").out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ":/etc/localtime, unset",
+        "'', UTC",
+        ":/usr/share/zoneinfo/Asia/Tokyo, Asia/Tokyo",
+        "GMT+5, GMT+5"
+    })
+    void shouldGiveJavaAZoneThatItUnderstands(String given, String passed) throws Exception {
+        java("echo ${TZ-unset}");
+        variables = Map.of("TZ", given);
+
+        assertEquals(passed + "\n", launch("journal", "stat").out());
+    }
+
+    @Test
+    void shouldTellJavaTheOffsetsOfDateUnlessItsZoneWasChosen() throws Exception {
+        java(SAY + " | sed -n 's/^-Djpmxcfs.offsets=//p'");
+        variables = Map.of("TZ", "GMT+5");
+
+        String offsets = launch("journal", "stat").out();
+        assertTrue(offsets.matches("([0-9]+-0500,){3}\n"), offsets);
+        javaOptions = "-Duser.timezone=UTC";
+        assertEquals("", launch("journal", "stat").out());
     }
 
     @Test
@@ -906,6 +935,7 @@ class LauncherTest {
         String path = dir.resolve("path") + ":" + System.getenv("PATH");
         builder.environment().put("PATH", path);
         builder.environment().remove("TZ"); // with it, the launcher asks no daemon
+        builder.environment().putAll(variables);
         builder.environment().put("JAVA_HOME", dir.resolve("java").toString());
         builder.environment().put("JPMXCFS_JAVA_OPTS", javaOptions);
         builder.environment().put("JPMXCFS_MOUNT_TIMEOUT", mountTimeout);
