@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,6 +22,7 @@ import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.LogSearch;
 import org.jpmxcfs.fuse.history.LogWatch;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
@@ -215,10 +218,10 @@ class LogCommandTest {
     @Test
     void filtersSelectByNodeUserAndGuest() throws IOException {
         String login = "successful auth for user 'bob@pve'";
-        String stop = "starting task " + STOP;
+        String stop = "task started: stop VM 100";
         String edit = "update VM 1000: -cores 100";
         log(login);
-        log(INFO, "b", "bob@pve!ci", stop);
+        log(INFO, "b", "bob@pve!ci", "starting task " + STOP);
         log(INFO, "a", "alice@pve", edit);
 
         assertEquals(List.of(stop), texts("--node=b"));
@@ -254,6 +257,57 @@ class LogCommandTest {
         assertTrue(run("100").err().contains("1 gap in this period"));
         assertEquals("", run().err());
         assertEquals(List.of("missing here: 3 lines"), texts("--by=" + LogLine.GAP_TAG));
+    }
+
+    @Test
+    void aTaskIsPrintedInWordsAndFoundByThemAndByItsRawLine() throws IOException {
+        String raw = "end task " + STOP + " got timeout";
+        log(ERROR, "b", "bob@pve!ci", raw);
+        log("another line");
+
+        for (String pattern :
+                List.of("^end task UPID:b:0+7:", "qmstop:100", "failed: stop vm 100")) {
+            assertEquals(List.of("task failed: stop VM 100: got timeout"), texts("-g", pattern));
+        }
+        assertEquals(raw, StatusJson.parse(run("--json", "100").out()).path("msg").asString());
+    }
+
+    @Test
+    void theWordsOfATaskMaskItsSecrets() throws IOException {
+        log(
+                ERROR,
+                "b",
+                "bob@pve!ci",
+                "end task " + STOP + " command 'x --password hunter2' failed");
+
+        assertFalse(run().out().contains("hunter2"));
+        assertTrue(
+                run("--with-private").out().contains("stop VM 100: command 'x --password hunter2"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aFollowerKeepsItsColumnsForLongerCells() throws Exception {
+        append(0, new LogMessage(INFO, 5, "a", "root", "qm", "short"));
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        PrintWriter err = new PrintWriter(new StringWriter());
+        String[] words = {"log", "-f", "--data-dir=" + directory};
+        Thread follower = new Thread(() -> Main.commandLine(out, err, words).execute(words));
+        follower.start();
+        try {
+            Until.holds("the first line", () -> text.toString().contains("short"));
+            append(
+                    0,
+                    new LogMessage(4, 1_234_567, "second", "alice@pve!ci", "pvescheduler", "long"));
+            Until.holds("the next line", () -> text.toString().contains("long"));
+        } finally {
+            follower.interrupt();
+            follower.join();
+        }
+
+        List<String> lines = text.toString().lines().toList();
+        assertEquals(lines.get(0).indexOf("short"), lines.get(1).indexOf("long"), text::toString);
     }
 
     @Test

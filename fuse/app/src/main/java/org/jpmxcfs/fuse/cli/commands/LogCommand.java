@@ -44,6 +44,7 @@ import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.fuse.proxmox.author.LogWords;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FailureText;
@@ -80,6 +81,16 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     private static final int WARNING = 4;
     private static final int NOTICE = 5;
     private static final int DEFAULT_COUNT = 50;
+
+    /** Printed lines cannot move, so a follower leaves room for cells as wide as these. */
+    private static final List<String> WIDE_ROW =
+            List.of(
+                    "",
+                    "warning",
+                    "pve-node10",
+                    "pvescheduler[4194304]",
+                    "terraform@pve!token",
+                    "");
 
     /** JSON allows these unescaped, and a terminal would obey them. */
     private static final Pattern HIGH_CONTROL = Pattern.compile("[\\x7f-\\x9f]");
@@ -194,6 +205,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
             printStored(data, filter, isFlushed);
             return;
         }
+        table.reserve(WIDE_ROW);
         try (LogWatch watch = new LogWatch(data)) {
             Optional<LogLine> last = printStored(data, filter, false);
             while (Terminal.pause(out, LOOK_AGAIN_AFTER)) {
@@ -371,10 +383,20 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
                     hasSeenAuthor = hasSeenAuthor || isBy.test(line);
                     return (priority == null || line.priority() <= priority)
                             && (node == null || ofLine.equals(node))
-                            && (pattern == null || pattern.matcher(textOf(line.text())).find())
+                            && (pattern == null || hasPattern(line))
                             && isBy.test(line);
                 };
         return guest == null ? wanted : wanted.and(ofGuest(data));
+    }
+
+    /** A task is found by its message as Proxmox logged it, and by the words that are printed. */
+    private boolean hasPattern(LogLine line) {
+        String logged = textOf(line.text());
+        if (pattern.matcher(logged).find()) {
+            return true;
+        }
+        String words = LogWords.of(textOf(line.user()), logged);
+        return !words.equals(logged) && pattern.matcher(words).find();
     }
 
     private Predicate<LogLine> ofGuest(DataDirectory data) throws IOException {
@@ -423,7 +445,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
                 Printable.name(line.node()),
                 Printable.name(line.tag()) + "[" + line.pid() + "]",
                 Printable.line(textOf(line.user())),
-                Printable.line(messageOf(line)));
+                Printable.line(LogWords.of(textOf(line.user()), messageOf(line))));
     }
 
     private static Instant timeOf(LogLine line) {

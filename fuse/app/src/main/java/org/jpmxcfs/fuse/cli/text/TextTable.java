@@ -24,7 +24,7 @@ public final class TextTable {
     public TextTable(String... titles) {
         this(titles.length);
         rows.add(List.of(titles));
-        measure(rows.get(0));
+        reserve(rows.get(0));
     }
 
     /** A table without titles. */
@@ -35,7 +35,7 @@ public final class TextTable {
 
     public void add(List<String> cells) {
         rows.add(List.copyOf(cells));
-        measure(cells);
+        reserve(cells);
         for (int i = 0; i < widths.length; i++) {
             String cell = cells.get(i);
             boolean isValue = !cell.isEmpty() && !cell.equals("-");
@@ -43,7 +43,8 @@ public final class TextTable {
         }
     }
 
-    private void measure(List<String> row) {
+    /** Makes the columns wide enough for a row, without adding it. */
+    public void reserve(List<String> row) {
         for (int i = 0; i < widths.length; i++) {
             widths[i] = Math.max(widths[i], Terminal.length(row.get(i)));
         }
