@@ -115,6 +115,7 @@ class RedactedCopiesTest {
                                 this::undo,
                                 this::tryIt,
                                 this::mailFinding,
+                                this::rememberOrigin,
                                 this::storeEncoded));
         Collections.shuffle(ways, random);
         for (Way way : ways) {
@@ -377,6 +378,12 @@ class RedactedCopiesTest {
         ObjectNode mailed = JsonDefaults.builder().build().createObjectNode().put("dueMillis", 1);
         mailed.putArray("findings").add("dropped-line guest 100 " + password);
         Files.writeString(node.data().dailyMail(), mailed.toString());
+    }
+
+    /** The real file has hashes, which a search for the password would not find. */
+    private void rememberOrigin() throws IOException {
+        Files.createDirectories(node.data().findingOrigins().getParent());
+        Files.writeString(node.data().findingOrigins(), password);
     }
 
     private void storeEncoded() throws IOException {

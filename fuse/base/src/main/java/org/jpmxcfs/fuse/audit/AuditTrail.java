@@ -255,6 +255,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             materializer.store().eraseRemnants();
             deleteKept(redaction);
             forgetMailedFindings();
+            Files.deleteIfExists(data.findingOrigins()); // its hashes could confirm a guess
             DerivedDatabase.delete(data.view()); // it is built again from what is left
             if (run.hasLaterText(journal)) {
                 awaited.remove(redaction.id());

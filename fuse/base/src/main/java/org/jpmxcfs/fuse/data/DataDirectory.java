@@ -163,6 +163,11 @@ public record DataDirectory(Path path) {
         return HistoryIndex.in(journal()).resolve("objects.db");
     }
 
+    /** What {@code check} remembers of the changes that caused its findings. */
+    public Path findingOrigins() {
+        return view().resolveSibling("origins.json");
+    }
+
     /** Which entries are one change. Unlike the view, it cannot be derived again. */
     public Path changeBounds() {
         return journal().resolve(".changes/bounds.db");

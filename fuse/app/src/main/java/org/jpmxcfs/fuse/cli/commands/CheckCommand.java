@@ -2,6 +2,8 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
@@ -21,9 +24,8 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
-import org.jpmxcfs.fuse.history.findings.FaultOrigins;
+import org.jpmxcfs.fuse.history.findings.RememberedOrigins;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
-import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.machine.KeptFiles;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
@@ -107,19 +109,20 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
             return Map.of();
         }
         try {
-            FaultOrigins.Result found =
+            RememberedOrigins.Found found =
                     NodeHistory.read(
                             mount.data(),
                             reading(),
                             history -> {
-                                HistoryView view = history.view();
-                                long end = System.nanoTime() + SEARCH_TIME_MAX.toNanos();
+                                RememberedOrigins origins =
+                                        new RememberedOrigins(mount.data(), history.view());
                                 return history.readPast(past ->
-                                        new FaultOrigins(view, past.timeline(), check)
-                                                .of(
-                                                        faults,
-                                                        () -> System.nanoTime() - end > 0,
-                                                        history.progress()));
+                                        origins.of(
+                                                faults,
+                                                check,
+                                                past.timeline(),
+                                                searchLimit(),
+                                                history.progress()));
                             });
             if (found.isLimited()) {
                 note(
@@ -130,6 +133,13 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
             note("the changes that caused them are unknown: " + FailureText.of(unreadable));
             return Map.of();
         }
+    }
+
+    /** It counts processor time: the result is remembered, and must not depend on the load. */
+    private static BooleanSupplier searchLimit() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long endNanos = threads.getCurrentThreadCpuTime() + SEARCH_TIME_MAX.toNanos();
+        return () -> threads.getCurrentThreadCpuTime() > endNanos;
     }
 
     private void printJson(List<ConfigFault> faults, Map<ConfigFault, ChangeHead> origins) {

@@ -5,7 +5,7 @@ package org.jpmxcfs.fuse.cli.hosted;
  * names each. It may be ended at any progress or output, and run again. So it must
  *
  * <ul>
- *   <li>change nothing, and keep nothing in static fields;
+ *   <li>change nothing but a cache, and keep nothing in static fields;
  *   <li>start no thread or program, and read neither standard input nor the environment;
  *   <li>print only by its writers, {@code Terminal} and {@code Pager};
  *   <li>find its node by {@code LiveMount}, {@code NodeDirOption} and {@code TreePath};

@@ -33,7 +33,7 @@ import org.jpmxcfs.materializer.history.Timeline;
  */
 public final class FaultOrigins {
     /** The most faults that are followed. */
-    private static final int FAULTS_MAX = 100;
+    static final int FAULTS_MAX = 100;
 
     /** How many changes are listed in turn; most faults are young. */
     private static final List<Integer> REACHES = List.of(16, 256, 4_096);
@@ -56,9 +56,11 @@ public final class FaultOrigins {
      * What a search has found.
      *
      * @param origins the change that brought each fault, as far as it was found
+     * @param older the faults that are there without any of the searched changes
      * @param isLimited whether a limit has ended the search before the history did
      */
-    public record Result(Map<ConfigFault, ChangeHead> origins, boolean isLimited) {}
+    public record Result(
+            Map<ConfigFault, ChangeHead> origins, List<ConfigFault> older, boolean isLimited) {}
 
     /** Prepares one search. It leaves the check in a past state. */
     public FaultOrigins(HistoryView view, Timeline timeline, IncrementalCheck check) {
@@ -87,16 +89,16 @@ public final class FaultOrigins {
                 List<Change> batch = left.subList(Math.max(0, end - BATCH_MAX), end);
                 for (Edit edit : editsOf(batch, progress)) {
                     if (!open.isEmpty() && shouldStop.getAsBoolean()) {
-                        return new Result(origins, true);
+                        return new Result(origins, List.of(), true);
                     }
                     takeBack(edit);
                 }
             }
             if (open.isEmpty() || changes.size() < reach) {
-                return new Result(origins, faults.size() > FAULTS_MAX);
+                return new Result(origins, List.copyOf(open), faults.size() > FAULTS_MAX);
             }
         }
-        return new Result(origins, true);
+        return new Result(origins, List.of(), true);
     }
 
     /** The changes of the files that an open fault depends on. */
