@@ -1,6 +1,6 @@
 # Lets the history process of a daemon run a command that only reads, which spares a start of Java:
 #   perl jpmxcfs-ask.pl LAUNCHER BUILD-ID WORD...
-# If no daemon takes the command in time, the launcher runs it in Java, which also explains each failure.
+# If no daemon takes the command in time, the launcher runs it in Java, which also explains each failure of the node.
 # Only modules of perl-base may be used: every Debian has it, but not JSON::PP or MIME::Base64.
 use strict;
 
@@ -80,6 +80,12 @@ sub columns {
     return (unpack('SS', $size))[1] || 80;
 }
 
+# Whether systemd's journal reads standard error, by the rule of the class JournalStream.
+sub has_journal {
+    my ($device, $inode) = stat STDERR or return 0;
+    return ($ENV{JOURNAL_STREAM} // '') eq "$device:$inode";
+}
+
 sub json_string {
     my ($text) = @_;
     return '"' . $text =~ s/([\x00-\x1f"\\])/sprintf '\u%04x', ord $1/ger . '"';
@@ -88,9 +94,10 @@ sub json_string {
 sub request {
     my $columns = columns();
     my $colours = $columns && !length $ENV{NO_COLOR} && ($ENV{TERM} // '') ne 'dumb';
-    return sprintf qq({"request":"run","words":[%s],"directory":%s,"columns":%d,"colours":%s,"build":%s}\n),
+    return sprintf
+        qq({"request":"run","words":[%s],"directory":%s,"columns":%d,"colours":%s,"journal":%s,"build":%s}\n),
         join(',', map { json_string($_) } @words), json_string($directory), $columns, $colours ? 'true' : 'false',
-        json_string($build);
+        has_journal() ? 'true' : 'false', json_string($build);
 }
 
 # Base64 is uuencode with another alphabet and without a length before each line.

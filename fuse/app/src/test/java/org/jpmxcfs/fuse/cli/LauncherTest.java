@@ -124,7 +124,7 @@ class LauncherTest {
         assertEquals(new CommandRun(2, text, "no"), run);
         List<String> words = List.of("show", word, dir.toString());
         String here = Path.of("").toRealPath().toString();
-        assertEquals(List.of(new Request.Run(words, here, 0, false, "one")), asked);
+        assertEquals(List.of(new Request.Run(words, here, 0, false, false, "one")), asked);
     }
 
     @Test
@@ -190,7 +190,7 @@ class LauncherTest {
             throws Exception {
         java("echo started");
         Handlers handlers = new Handlers();
-        Request.Run probe = new Request.Run(List.of(), "", 0, false, "");
+        Request.Run probe = new Request.Run(List.of(), "", 0, false, false, "");
         handlers.answer(
                 Request.Run.class,
                 request ->

@@ -39,7 +39,7 @@ public final class SocketTarget implements FuzzTarget {
                 new Request.Verify(),
                 new Request.AddLogLine(5, "maintenance", 1),
                 new Request.MoveLeader(),
-                new Request.Run(List.of("history", "100"), "/root", 80, true, "build"),
+                new Request.Run(List.of("history", "100"), "/root", 80, true, false, "build"),
                 new TabRequests.ListChanges(
                         user,
                         new TabQuery(100, "node1", "ann", "net", 1, 2, 3, false, 9),

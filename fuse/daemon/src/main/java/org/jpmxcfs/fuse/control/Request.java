@@ -45,10 +45,17 @@ public interface Request<R extends Record> {
      * @param words the arguments of {@code jpmxcfs}
      * @param directory the working directory of the client
      * @param columns the width of the terminal that gets the output; 0 for none
+     * @param journal whether systemd's journal reads the client's standard error
      * @param build the content of the file {@code build-id} of the client's installation
      */
     @JsonTypeName("run")
-    record Run(List<String> words, String directory, int columns, boolean colours, String build)
+    record Run(
+            List<String> words,
+            String directory,
+            int columns,
+            boolean colours,
+            boolean journal,
+            String build)
             implements Request<Output> {}
 
     /**

@@ -40,7 +40,7 @@ class OlderDaemonTest {
 
     @Test
     void shouldRefuseWhatItDoesNotKnow() {
-        Request.Run run = new Request.Run(List.of(), "/", 0, false, "");
+        Request.Run run = new Request.Run(List.of(), "/", 0, false, false, "");
 
         String reason = assertThrows(RefusedException.class, () -> lineOf(run)).reason();
 

@@ -417,7 +417,7 @@ public final class Daemon implements AutoCloseable {
 
     /** Waits until its history process has answered a command, which starts it. */
     public ProcessHandle historyProcess() throws IOException {
-        Request.Run run = new Request.Run(List.of("status"), "/", 0, false, "");
+        Request.Run run = new Request.Run(List.of("status"), "/", 0, false, false, "");
         Until.holds(
                 "a history process",
                 () -> {

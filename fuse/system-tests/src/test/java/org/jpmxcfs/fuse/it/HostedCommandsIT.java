@@ -67,6 +67,27 @@ class HostedCommandsIT {
         assertEquals(InProcess.run(words), hosted);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "history nosuch --mount=MOUNT",
+                "history nosuch --json --mount=MOUNT",
+                "history MOUNT --since=never",
+                "blame MOUNT/nosuch.cfg",
+                "diff MOUNT/storage.cfg --from=999999999",
+                "show 999 --at=-0s --mount=MOUNT",
+                "show MOUNT/storage.cfg",
+                "log --folow"
+            })
+    void shouldFailTheSameWithoutJava(String line) {
+        String[] words = words(line);
+
+        CommandRun hosted = hosted(words);
+
+        assertNotEquals(0, hosted.status(), hosted::toString);
+        assertEquals(InProcess.run(words), hosted);
+    }
+
     @Test
     void shouldShowTheStatusWithoutJava() {
         CommandRun status = hosted(words("status MOUNT"));

@@ -25,11 +25,12 @@ import org.jpmxcfs.log.util.RefusedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /**
  * Runs {@link ReadingCommand}s in the history process, one at a time and within limits. It either
- * returns the whole output, or refuses: then the launcher starts Java, which also reports each
- * error.
+ * returns all that a process of its own would print, or refuses: then the launcher starts Java.
  */
 public final class CommandHost implements Handlers.Handler<Request.Run, Request.Output> {
     private static final Logger LOG = LoggerFactory.getLogger(CommandHost.class);
@@ -137,8 +138,21 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
         String[] words = request.words().toArray(String[]::new);
         CommandLine line = program.commandLineFor(out, err, words);
         line.registerConverter(Path.class, HostedRun.workingDirectory()::resolve);
-        List<CommandLine> given = line.parseArgs(words).asCommandLineList();
-        Object command = given.get(given.size() - 1).getCommand();
+        int exitStatus;
+        try {
+            exitStatus = call(line.parseArgs(words), run);
+        } catch (ParameterException misuse) {
+            exitStatus = line.getParameterExceptionHandler().handleParseException(misuse, words);
+        }
+        out.flush();
+        err.flush();
+        return exitStatus;
+    }
+
+    private static int call(ParseResult parsed, HostedRun run) throws Exception {
+        List<CommandLine> given = parsed.asCommandLineList();
+        CommandLine line = given.get(given.size() - 1);
+        Object command = line.getCommand();
         boolean wantsHelp =
                 given.stream()
                         .anyMatch(
@@ -146,10 +160,15 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
         if (wantsHelp || !(command instanceof ReadingCommand reading && reading.onlyReads())) {
             throw new HostedRun.Declined("it is no command that only reads");
         }
-        int exitStatus = (Integer) ((Callable<?>) command).call();
-        out.flush();
-        err.flush();
-        return exitStatus;
+        try {
+            return (Integer) ((Callable<?>) command).call();
+        } catch (IOException failure) {
+            if (!run.isFinal(failure)) {
+                throw failure;
+            }
+            return line.getExecutionExceptionHandler()
+                    .handleExecutionException(failure, line, parsed);
+        }
     }
 
     private static RefusedException refusal(String reason) {

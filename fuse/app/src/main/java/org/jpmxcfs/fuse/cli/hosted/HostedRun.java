@@ -9,8 +9,10 @@ import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.historyprocess.NodeView;
 import org.jpmxcfs.fuse.proxmox.check.IncrementalCheck;
+import org.jpmxcfs.log.util.UserException;
 
 /**
  * One run of a command inside the history process. It stands for what a process would have of its
@@ -69,6 +71,11 @@ public final class HostedRun implements AutoCloseable {
     /** Whether that terminal shows colours, and the user wants them. */
     public boolean hasColours() {
         return request.colours();
+    }
+
+    /** Whether systemd's journal gets the errors. */
+    public boolean hasJournal() {
+        return request.journal();
     }
 
     public OutputStream out() {
@@ -130,6 +137,18 @@ public final class HostedRun implements AutoCloseable {
         }
         hasCaughtUp = true;
         return node;
+    }
+
+    /**
+     * Whether a process of its own would fail in the same way. That is certain only once the
+     * command has found this node, since a unit's sandbox may hide mounts and files. A process of
+     * its own also reads the history if this one cannot, and words the errors of the system.
+     */
+    boolean isFinal(Throwable failure) {
+        return hasCaughtUp
+                && failure instanceof UserException
+                && !(failure instanceof HistoryUnavailableException)
+                && (failure.getCause() == null || isFinal(failure.getCause()));
     }
 
     private Declined decline(String reason) {

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.machine.logging.JournalStream;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.ShellWord;
@@ -87,8 +88,13 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
                 .toList();
     }
 
-    private static void print(PrintWriter err, String line) {
-        err.println(JournalStream.error("jpmxcfs: " + line));
+    private static void print(PrintWriter err, String reason) {
+        String line = "jpmxcfs: " + reason;
+        boolean isForJournal =
+                HostedRun.current()
+                        .map(HostedRun::hasJournal)
+                        .orElseGet(JournalStream::isStandardError);
+        err.println(isForJournal ? JournalStream.error(line) : line);
         err.flush();
     }
 }

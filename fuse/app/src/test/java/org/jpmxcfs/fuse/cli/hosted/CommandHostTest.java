@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.text.ErrorLines;
 import org.jpmxcfs.fuse.cli.text.Pager;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
@@ -27,8 +29,10 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.historyprocess.NodeView;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,9 +54,15 @@ class CommandHostTest {
                     new Handlers());
 
     private final CommandHost.Program program =
-            (out, err, words) -> new CommandLine(new Example()).setOut(out).setErr(err);
+            (out, err, words) ->
+                    new CommandLine(new Example())
+                            .setOut(out)
+                            .setErr(err)
+                            .setParameterExceptionHandler(new ErrorLines())
+                            .setExecutionExceptionHandler(new ErrorLines());
 
     private Duration timeLimit = Duration.ofMinutes(5);
+    private boolean hasJournal;
     private CommandHost host;
     private Body body = command -> {};
 
@@ -101,13 +111,57 @@ class CommandHostTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--fix", "--help", "--unknown", "@file"})
+    @ValueSource(strings = {"--fix", "--help", "@file"})
     void shouldNotBeginWhatIsNoPlainReading(String word) {
         AtomicBoolean hasRun = new AtomicBoolean();
         body = command -> hasRun.set(true);
 
         assertThrows(RefusedException.class, () -> run(word));
         assertFalse(hasRun.get());
+    }
+
+    @Test
+    void shouldReportAWrongOption() throws IOException {
+        Request.Output output = run("--wrong");
+
+        assertEquals(
+                "jpmxcfs: unknown option '--wrong'; see 'example --help'\n",
+                new String(output.err(), StandardCharsets.UTF_8));
+        assertEquals(2, output.exitStatus());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, jpmxcfs: no such guest", "true, <3>jpmxcfs: no such guest"})
+    void shouldReportWhatTheHistoryLacks(boolean isForJournal, String line) throws IOException {
+        hasJournal = isForJournal;
+        failInHistory(new UserException("no such guest"));
+
+        Request.Output output = run();
+
+        assertEquals(line + "\n", new String(output.err(), StandardCharsets.UTF_8));
+        assertEquals(1, output.exitStatus());
+    }
+
+    @Test
+    void shouldRefuseAFailureBeforeTheCommandHasFoundThisNode() {
+        body = command -> TreePath.of("/hidden/by/the/sandbox");
+
+        assertRefused("is not below a mount");
+    }
+
+    @Test
+    void shouldRefuseAFailureOfTheSystem() {
+        failInHistory(new UserException(new IOException("too many open files")));
+
+        assertRefused("too many open files");
+    }
+
+    private void failInHistory(IOException failure) {
+        body =
+                command -> {
+                    HostedRun.current().orElseThrow().history();
+                    throw failure;
+                };
     }
 
     @Test
@@ -144,7 +198,7 @@ class CommandHostTest {
 
     @Test
     void shouldRefuseAClientOfAnotherBuild() {
-        Request.Run request = new Request.Run(List.of(), "/", 0, false, "other");
+        Request.Run request = new Request.Run(List.of(), "/", 0, false, false, "other");
 
         assertThrows(RefusedException.class, () -> host().handle(request));
     }
@@ -208,7 +262,7 @@ class CommandHostTest {
     }
 
     private Request.Output run(String... words) throws RefusedException {
-        return host().handle(new Request.Run(List.of(words), "/root", 99, true, ""));
+        return host().handle(new Request.Run(List.of(words), "/root", 99, true, hasJournal, ""));
     }
 
     private CommandHost host() {

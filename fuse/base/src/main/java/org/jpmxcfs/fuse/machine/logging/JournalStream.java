@@ -24,9 +24,9 @@ public final class JournalStream {
         return stream != null && stream.equals(identity());
     }
 
-    /** An error line, with its priority if systemd's journal reads it. */
+    /** A line with the priority of an error. */
     public static String error(String line) {
-        return isStandardError() ? prefixed(SEVERITY_ERROR, line) : line;
+        return prefixed(SEVERITY_ERROR, line);
     }
 
     /** A line with its priority, 0 to 7 as in syslog(3). */

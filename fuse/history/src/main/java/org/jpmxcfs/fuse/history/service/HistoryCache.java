@@ -8,6 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.audit.PastRevision;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.past.NotThereException;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -77,16 +78,26 @@ final class HistoryCache implements AutoCloseable {
         boolean isReusable = false;
         try {
             LiveHistory history = advance();
-            T answer = query.of(past);
-            past.journal().unlock(); // retention must not wait for the next query
-            isReusable = !history.isWornOut() && history.contentBytes() <= limits.contentBytes();
-            return answer;
+            try {
+                T answer = query.of(past);
+                isReusable = release(history);
+                return answer;
+            } catch (NotThereException answer) {
+                isReusable = release(history);
+                throw answer;
+            }
         } finally {
             if (!isReusable) {
                 closePast();
             }
             lock.unlock();
         }
+    }
+
+    /** Ends a query that has left nothing half done. Returns whether the reader may be kept. */
+    private boolean release(LiveHistory history) throws IOException {
+        past.journal().unlock(); // retention must not wait for the next query
+        return !history.isWornOut() && history.contentBytes() <= limits.contentBytes();
     }
 
     /** As {@link #read}, for a query that may wait for Proxmox. It delays no other kind. */

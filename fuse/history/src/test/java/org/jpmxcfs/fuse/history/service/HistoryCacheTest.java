@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.past.NotThereException;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -152,6 +153,20 @@ class HistoryCacheTest {
         assertThrows(UserException.class, () -> textAt(first + 1));
 
         assertNotSame(opened, opened());
+    }
+
+    @Test
+    void shouldStayOpenAfterAQueryForAMissingFile() throws IOException {
+        OpenPast opened = opened();
+
+        assertThrows(
+                NotThereException.class,
+                () ->
+                        kept.read(past -> {
+                            throw PastState.notThere("missing", first);
+                        }));
+
+        assertSame(opened, opened());
     }
 
     @Test
