@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.proxmox.check.ChangeCheck;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -27,7 +28,7 @@ final class Draft {
     private final Draft base; // null unless this is a layer; the fields below hold only its edits
     private final RestorationTarget target;
     private final GuestIds guests;
-    private final Map<String, Optional<byte[]>> read; // as first seen; shared by all copies
+    private final ChangeCheck check; // has the files as first seen; shared by all copies
     private final SortedMap<String, Optional<byte[]>> files = new TreeMap<>();
     private final SortedMap<String, Boolean> directories = new TreeMap<>(); // whether it exists
     private final Map<String, Optional<byte[]>> earlier = new HashMap<>();
@@ -41,7 +42,7 @@ final class Draft {
         this.base = null;
         this.target = target;
         this.guests = GuestIds.of(target.files());
-        this.read = new TreeMap<>();
+        this.check = new ChangeCheck(target.files());
     }
 
     /** A layer over a draft, which is discarded if one part of a change is refused. */
@@ -49,7 +50,7 @@ final class Draft {
         this.base = base;
         target = base.target;
         guests = base.guests;
-        read = base.read;
+        check = base.check;
     }
 
     /** Takes over the edits of a layer, at a cost that does not depend on earlier edits. */
@@ -102,12 +103,13 @@ final class Draft {
         return target.files();
     }
 
+    ChangeCheck check() {
+        return check;
+    }
+
     /** The content in the present tree, as it was first seen. */
     Optional<byte[]> present(String path) throws IOException {
-        if (!read.containsKey(path)) {
-            read.put(path, target.files().readIfFile(path));
-        }
-        return read.get(path);
+        return check.present(path);
     }
 
     Optional<byte[]> content(String path) throws IOException {
@@ -217,12 +219,11 @@ final class Draft {
     /** The actions that make the tree so. Each expects its file as this draft has seen it. */
     RestorationPlan plan() throws IOException {
         SortedMap<String, byte[]> wanted = new TreeMap<>();
-        merged(null, one -> one.files)
-                .forEach((path, content) -> {
-                    if (!Versions.isSame(content, read.get(path))) {
-                        wanted.put(path, content.orElse(null));
-                    }
-                });
+        for (Map.Entry<String, Optional<byte[]>> file : merged(null, one -> one.files).entrySet()) {
+            if (!Versions.isSame(file.getValue(), present(file.getKey()))) {
+                wanted.put(file.getKey(), file.getValue().orElse(null));
+            }
+        }
         Map<String, Boolean> ways = merged(null, one -> one.direct);
         ways.values().removeIf(isDirect -> !isDirect);
         RestorationPlan plan =
@@ -236,7 +237,7 @@ final class Draft {
         for (RestorationPlan.Action action : plan.actions()) {
             if (wanted.containsKey(action.path())) {
                 RestorationPlan.requireUnchanged(
-                        action.presentPath(), read.get(action.presentPath()), action.present());
+                        action.presentPath(), present(action.presentPath()), action.present());
             }
         }
         return plan;

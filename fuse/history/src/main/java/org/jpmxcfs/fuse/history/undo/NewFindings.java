@@ -118,7 +118,7 @@ final class NewFindings {
             throws IOException {
         // The next guest with that id would inherit the permission.
         List<ConfigFault> faults =
-                plan.addedFaults().stream()
+                plan.addedFaults(draft.check()).stream()
                         .filter(it ->
                                 !it.finding().hint()
                                         || it.code() == FindingCode.PERMISSION_WITHOUT_GUEST)

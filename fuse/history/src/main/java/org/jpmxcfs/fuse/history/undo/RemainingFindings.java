@@ -13,7 +13,7 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.findings.FaultOrigins;
-import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ChangeCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
@@ -42,7 +42,7 @@ final class RemainingFindings {
             planned.put(path, draft.content(path));
         }
         // Only the history tells which change has caused a fault, but a search of it is slow.
-        ConfigCheck.Lasting lasting = ConfigCheck.lastingDespite(draft.tree(), planned, earlier);
+        ChangeCheck.Lasting lasting = draft.check().lastingDespite(planned, earlier);
         List<ConfigFault> faults = lasting.faults();
         if (faults.isEmpty()) {
             return List.of();

@@ -1,14 +1,9 @@
 package org.jpmxcfs.fuse.proxmox.check;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
@@ -64,7 +59,7 @@ public final class ConfigCheck {
      */
     public static boolean isReadWhole(
             String path, byte[] content, Optional<byte[]> clusterFirewall) {
-        ConfigFiles files = new ConfigFiles();
+        ConfigFiles files = new ConfigFiles(GuestFacts::of);
         if (FirewallLevel.of(path).isPresent()) {
             files.update(FirewallFile.OF_CLUSTER, clusterFirewall); // has names that the others use
         }
@@ -79,65 +74,13 @@ public final class ConfigCheck {
                                         it == Reference.Target.USER || it == Reference.Target.ROLE);
     }
 
-    /**
-     * The faults that changes of files would bring on any node. It reads only the files that can
-     * matter to them.
-     *
-     * @param changes the new contents by path; empty for a file that is deleted
-     */
-    public static List<ConfigFault> addedBy(SharedFiles tree, Map<String, Optional<byte[]>> changes)
-            throws IOException {
-        Map<String, Optional<byte[]>> checked = new HashMap<>(changes);
-        checked.keySet().removeIf(TreePaths::isSecret);
-        IncrementalCheck check = PartialTree.load(tree, checked);
-        List<ConfigFault> before = check.faults();
-        checked.forEach(check::update);
-        return added(before, check.faults());
-    }
-
-    /**
-     * Faults that an undo would leave.
-     *
-     * @param check has the present versions of the files that matter to them
-     */
-    public record Lasting(List<ConfigFault> faults, IncrementalCheck check) {}
-
-    /**
-     * The present faults, other than hints, that planned versions of some files would leave, and
-     * that earlier versions would not. It reads only the files that can matter to them.
-     */
-    public static Lasting lastingDespite(
-            SharedFiles tree,
-            Map<String, Optional<byte[]>> planned,
-            Map<String, Optional<byte[]>> earlier)
-            throws IOException {
-        Map<String, Optional<byte[]>> checked = new HashMap<>(planned);
-        checked.keySet().removeIf(TreePaths::isSecret);
-        IncrementalCheck now = PartialTree.load(tree, checked);
-        List<ConfigFault> faults = new ArrayList<>(now.faults());
-        faults.removeIf(fault -> fault.finding().hint());
-        if (!faults.isEmpty()) {
-            IncrementalCheck changed = new IncrementalCheck(now);
-            checked.forEach(changed::update);
-            Set<String> left = identities(changed);
-            earlier.forEach(changed::update);
-            Set<String> older = identities(changed);
-            faults.removeIf(it -> !left.contains(it.identity()) || older.contains(it.identity()));
-        }
-        return new Lasting(faults, now);
-    }
-
-    private static Set<String> identities(IncrementalCheck check) {
-        return check.faults().stream().map(ConfigFault::identity).collect(Collectors.toSet());
-    }
-
     /** The faults that one whole tree has on any node, and an earlier one has not. */
     public static List<ConfigFault> addedBy(
             SortedMap<String, byte[]> before, SortedMap<String, byte[]> after) {
         return added(of(before, ""), of(after, ""));
     }
 
-    private static List<ConfigFault> added(List<ConfigFault> before, List<ConfigFault> after) {
+    static List<ConfigFault> added(List<ConfigFault> before, List<ConfigFault> after) {
         return ConfigFault.without(after, before.stream().map(ConfigFault::identity).toList())
                 .stream()
                 .filter(fault -> fault.code() != FindingCode.GUESTS_OF_OTHER_NODE)

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ final class ConfigFiles {
                     .flatMap(List::stream)
                     .collect(Collectors.toUnmodifiableSet());
 
+    private final BiFunction<GuestPath, byte[], GuestFacts> guestParser;
     private final SortedMap<String, GuestFacts> guests = new TreeMap<>(); // by path
     private final Map<String, byte[]> contents =
             new HashMap<>(); // of the other files that are read
@@ -67,9 +69,13 @@ final class ConfigFiles {
             List<UserFile.Entry> users,
             Optional<FirewallFile> clusterFirewall) {}
 
+    ConfigFiles(BiFunction<GuestPath, byte[], GuestFacts> guestParser) {
+        this.guestParser = guestParser;
+    }
+
     /** The same files, which can be updated independently. Nothing is parsed again. */
     ConfigFiles copy() {
-        ConfigFiles copy = new ConfigFiles();
+        ConfigFiles copy = new ConfigFiles(guestParser);
         copy.guests.putAll(guests);
         copy.contents.putAll(contents);
         copy.parsed.putAll(parsed);
@@ -90,7 +96,7 @@ final class ConfigFiles {
                 path.startsWith(GuestPath.NODES) && updateNode(path, content.isPresent());
         GuestPath guest = GuestPath.parse(path);
         if (guest != null) {
-            GuestFacts next = content.map(bytes -> GuestFacts.of(guest, bytes)).orElse(null);
+            GuestFacts next = content.map(bytes -> guestParser.apply(guest, bytes)).orElse(null);
             return !Objects.equals(
                     next, next == null ? guests.remove(path) : guests.put(path, next));
         }

@@ -22,8 +22,12 @@ public final class IncrementalCheck {
 
     /** A check without files, on the node with this name. */
     public IncrementalCheck(String node) {
+        this(node, new ConfigFiles(GuestFacts::of));
+    }
+
+    IncrementalCheck(String node, ConfigFiles none) {
         this.node = Names.ofText(node);
-        this.files = new ConfigFiles();
+        this.files = none;
     }
 
     /** A copy, which can be updated independently. */

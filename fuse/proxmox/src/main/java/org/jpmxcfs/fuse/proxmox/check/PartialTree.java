@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.FirewallLevel;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -26,19 +25,21 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * </ul>
  */
 final class PartialTree {
-    private final SharedFiles tree;
+    private final ChangeCheck tree;
     private final Map<String, Optional<byte[]>> changes;
-    private final IncrementalCheck before = new IncrementalCheck("");
-    private final ConfigFiles after = new ConfigFiles(); // the context and the changed files only
+    private final IncrementalCheck before;
+    private final ConfigFiles after; // the context and the changed files only
     private final Set<String> loaded = new HashSet<>();
 
-    private PartialTree(SharedFiles tree, Map<String, Optional<byte[]>> changes) {
+    private PartialTree(ChangeCheck tree, Map<String, Optional<byte[]>> changes) {
         this.tree = tree;
         this.changes = changes;
+        before = new IncrementalCheck("", new ConfigFiles(tree::factsOf));
+        after = new ConfigFiles(tree::factsOf);
     }
 
     /** A check with the present versions of the files that matter to changes of files. */
-    static IncrementalCheck load(SharedFiles tree, Map<String, Optional<byte[]>> changes)
+    static IncrementalCheck load(ChangeCheck tree, Map<String, Optional<byte[]>> changes)
             throws IOException {
         return new PartialTree(tree, changes).load();
     }
@@ -66,8 +67,8 @@ final class PartialTree {
             loadNodes(haveClaimsChanged);
         }
         if (changes.containsKey(FirewallFile.OF_CLUSTER)) {
-            List<String> firewalls = new ArrayList<>(IncrementalCheck.filesBelow(tree, "firewall"));
-            firewalls.addAll(IncrementalCheck.filesBelow(tree, "sdn/firewall"));
+            List<String> firewalls = new ArrayList<>(tree.filesBelow("firewall"));
+            firewalls.addAll(tree.filesBelow("sdn/firewall"));
             readIfMissing(firewalls);
         }
         return before;
@@ -84,7 +85,7 @@ final class PartialTree {
         GuestContext old = GuestContext.of(before.files());
         GuestContext next = GuestContext.of(after);
         boolean needsAllGuests = haveClaimsChanged || old.differsForAll(next);
-        for (String path : IncrementalCheck.filesBelow(tree, "nodes")) {
+        for (String path : tree.filesBelow("nodes")) {
             GuestPath guest = GuestPath.parse(path);
             boolean isNeeded =
                     guest == null
@@ -108,7 +109,7 @@ final class PartialTree {
     }
 
     private Optional<byte[]> read(String path) throws IOException {
-        Optional<byte[]> content = tree.readIfFile(path);
+        Optional<byte[]> content = tree.present(path);
         before.update(path, content);
         loaded.add(path);
         return content;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +72,7 @@ class IncrementalCheckTest {
             SortedMap<String, byte[]> before = ConfigCheck.read(tree);
             Map<String, Optional<byte[]>> changes = config.changesOf(before);
 
-            List<ConfigFault> predicted = ConfigCheck.addedBy(tree, changes);
+            List<ConfigFault> predicted = new ChangeCheck(tree).addedBy(changes);
             write(changes);
 
             SortedMap<String, byte[]> after = ConfigCheck.read(tree);
@@ -147,22 +149,43 @@ class IncrementalCheckTest {
         assertEquals("jobs.cfg: has 1 more finding of this kind", lines.get(lines.size() - 1));
     }
 
+    @Test
+    void shouldReadAndParseOnceForAllQuestionsOfAPlan() throws IOException {
+        save(GUEST, "cores: 1\n");
+        List<String> read = new ArrayList<>();
+        ChangeCheck check = new ChangeCheck(notingReadsIn(read));
+        Map<String, Optional<byte[]>> plan =
+                Map.of(GUEST, Optional.of(Names.toBytes("cores: 2\n")));
+
+        check.addedBy(plan);
+        GuestFacts first =
+                check.lastingDespite(plan, plan).check().files().guests().iterator().next();
+        GuestFacts second =
+                check.lastingDespite(plan, plan).check().files().guests().iterator().next();
+
+        assertEquals(1, Collections.frequency(read, GUEST));
+        assertSame(first, second);
+    }
+
     private Set<String> guestsReadFor(String path, String text) throws IOException {
-        Set<String> read = new TreeSet<>();
-        SharedFiles watched =
-                (SharedFiles)
-                        Proxy.newProxyInstance(
-                                getClass().getClassLoader(),
-                                new Class<?>[] {SharedFiles.class},
-                                (proxy, method, arguments) -> {
-                                    if (method.getName().startsWith("read")) {
-                                        read.add((String) arguments[0]);
-                                    }
-                                    return method.invoke(tree, arguments);
-                                });
-        ConfigCheck.addedBy(watched, Map.of(path, Optional.of(Names.toBytes(text))));
+        List<String> read = new ArrayList<>();
+        new ChangeCheck(notingReadsIn(read))
+                .addedBy(Map.of(path, Optional.of(Names.toBytes(text))));
         read.removeIf(other -> !other.startsWith("nodes/"));
-        return read;
+        return new TreeSet<>(read);
+    }
+
+    private SharedFiles notingReadsIn(List<String> read) {
+        return (SharedFiles)
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {SharedFiles.class},
+                        (proxy, method, arguments) -> {
+                            if (method.getName().startsWith("read")) {
+                                read.add((String) arguments[0]);
+                            }
+                            return method.invoke(tree, arguments);
+                        });
     }
 
     private void save(String path, String text) throws IOException {

@@ -28,6 +28,7 @@ import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.Subnet;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
+import org.jpmxcfs.fuse.proxmox.check.ChangeCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
@@ -301,6 +302,11 @@ public final class RestorationPlan {
 
     /** The same with hints, as faults. */
     public List<ConfigFault> addedFaults() throws IOException {
+        return addedFaults(new ChangeCheck(target.files()));
+    }
+
+    /** The same by a check of the target that has read files already. */
+    public List<ConfigFault> addedFaults(ChangeCheck check) throws IOException {
         Map<String, Optional<byte[]>> changes = new HashMap<>();
         for (Action action : actions()) {
             if (action.refusal.isEmpty()) {
@@ -313,7 +319,7 @@ public final class RestorationPlan {
                 steps().stream()
                         .anyMatch(it ->
                                 it.update().isPresent() && it.action().path.equals(Subnet.PATH));
-        return ConfigCheck.addedBy(target.files(), changes).stream()
+        return check.addedBy(changes).stream()
                 .filter(it -> !registersSubnets || it.code() != FindingCode.SUBNET_NOT_IN_IPAM)
                 .toList();
     }
