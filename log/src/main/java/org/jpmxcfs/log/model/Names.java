@@ -30,6 +30,9 @@ public final class Names {
 
     /** The name decoded as UTF-8 if possible, otherwise each byte as one Latin-1 character. */
     public static String toText(String name) {
+        if (isAscii(name)) {
+            return name; // as nearly all are; a decoder costs ten times as much
+        }
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -38,6 +41,15 @@ public final class Names {
         } catch (CharacterCodingException notUtf8) {
             return name;
         }
+    }
+
+    private static boolean isAscii(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            if (name.charAt(i) > 0x7f) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The name decoded as UTF-8, with U+FFFD for each invalid byte, as in the JSON of pmxcfs. */

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Reads values that consist of options, such as {@code local:vm-100-disk-0,size=32G}. */
 public final class PropertyString {
@@ -14,12 +13,11 @@ public final class PropertyString {
 
     /** The options of a value in their order. The one without a key has the empty key. */
     public static Map<String, String> options(String value) {
-        return fields(value).stream()
-                .collect(
-                        Collectors.groupingBy(
-                                Field::name,
-                                LinkedHashMap::new,
-                                Collectors.mapping(Field::value, Collectors.joining(","))));
+        Map<String, String> options = new LinkedHashMap<>();
+        for (Field option : fields(value)) {
+            options.merge(option.name(), option.value(), (earlier, next) -> earlier + "," + next);
+        }
+        return options;
     }
 
     /** The options of a value with their positions in it, also those that repeat a key. */

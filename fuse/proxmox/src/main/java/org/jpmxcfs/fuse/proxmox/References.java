@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.files.SharedFiles.Kind;
 import org.jpmxcfs.fuse.proxmox.Reference.IfGone;
 import org.jpmxcfs.fuse.proxmox.Reference.Target;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
@@ -295,7 +296,9 @@ public final class References {
 
     /** What a setting of a guest names. */
     public static Set<Named> namesInGuest(Field setting) {
-        return names(ROWS.get(Reference.GUESTS), List.of(setting));
+        return KnownSettings.ofGuest(setting.name()).referent().isEmpty()
+                ? Set.of()
+                : names(ROWS.get(Reference.GUESTS), List.of(setting));
     }
 
     private static Set<Named> names(List<Reference> rows, List<Field> fields) {

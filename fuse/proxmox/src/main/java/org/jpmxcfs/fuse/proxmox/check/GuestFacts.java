@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.Field;
@@ -40,6 +41,7 @@ record GuestFacts(
         Set<String> addresses,
         boolean lacksCores,
         Claims claims) {
+    private static final Pattern COUNT = Pattern.compile("[1-9]\\d{0,8}");
 
     /**
      * What no other guest may have, too. Of a guest's content, only this affects the faults of
@@ -118,7 +120,7 @@ record GuestFacts(
 
     private static long count(Map<String, String> settings, String name) {
         String value = settings.getOrDefault(name, "");
-        return value.matches("[1-9]\\d{0,8}") ? Long.parseLong(value) : 1;
+        return COUNT.matcher(value).matches() ? Long.parseLong(value) : 1;
     }
 
     private static List<String> addressesIn(String value) {

@@ -34,6 +34,15 @@ public final class ObjectFile {
     private final boolean isOnlyLines;
     private final List<String> model; // see spelledLike
 
+    private ObjectFile(ObjectFile parsed, List<String> model) {
+        this.model = model;
+        form = parsed.form;
+        text = parsed.text;
+        objects = parsed.objects;
+        otherLines = parsed.otherLines;
+        isOnlyLines = parsed.isOnlyLines;
+    }
+
     private ObjectFile(FileForm form, Optional<String> text, List<String> model) {
         this.model = model;
         this.form = form;
@@ -67,7 +76,9 @@ public final class ObjectFile {
         if (text.filter(bytes -> bytes.indexOf('\0') >= 0 || hasTooManyLines(bytes)).isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(new ObjectFile(form.get(), text, List.of()))
+        return Optional.of(
+                        RecentFiles.find(
+                                path, text, () -> new ObjectFile(form.get(), text, List.of())))
                 .filter(file -> !file.isOnlyLines);
     }
 
@@ -161,7 +172,7 @@ public final class ObjectFile {
 
     /** This file, whose edits write a value in the spelling that another version has for it. */
     public ObjectFile spelledLike(ObjectFile other) {
-        return new ObjectFile(form, text, other.lines());
+        return new ObjectFile(this, other.lines());
     }
 
     /**

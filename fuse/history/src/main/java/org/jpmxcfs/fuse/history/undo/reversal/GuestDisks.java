@@ -78,8 +78,8 @@ final class GuestDisks {
         return Disk.of(setting, value)
                 .map(Disk::volume)
                 .or(() ->
-                        value.filter(text -> !Disk.isCd(text))
-                                .flatMap(text -> Disk.hostPath(setting, text)));
+                        value.flatMap(text -> Disk.hostPath(setting, text))
+                                .filter(path -> !Disk.isCd(value.get())));
     }
 
     /** Whether a slot has one source before a change, and another one after it. */

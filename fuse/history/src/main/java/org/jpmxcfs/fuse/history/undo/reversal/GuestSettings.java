@@ -253,7 +253,7 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     }
 
     private List<String> pendingRemovals() {
-        return removals(pending().getOrDefault(DELETE, ""));
+        return pending().containsKey(DELETE) ? removals(pending().get(DELETE)) : List.of();
     }
 
     private static List<String> removals(String list) {
