@@ -13,10 +13,10 @@ TOTALS = (ALL, *(actor.value for actor in Actor), SHELL, WEB, TAB, SELECTION, AD
 KINDS = """
     vm ct guest-firewall node-firewall firewall datacenter node user token group pool role permission access storage
     multipath job replication ha ha-group ha-rule zone vnet subnet sdn-controller ipam sdn-dns fabric realm notification
-    metric-server pci-mapping usb-mapping dir-mapping cpu-model section file
+    vnet-firewall metric-server pci-mapping usb-mapping dir-mapping cpu-model section file
 """.split()
 # The kinds that exist only once, or as long as their file does.
-LASTING = "ct guest-firewall node-firewall firewall datacenter node access file".split()
+LASTING = "ct guest-firewall node-firewall vnet-firewall firewall datacenter node access file".split()
 # The events that an undo reverses, by their words in the history.
 EVENTS = {
     "renamed": "renamed to",

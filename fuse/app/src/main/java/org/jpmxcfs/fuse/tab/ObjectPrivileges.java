@@ -68,7 +68,7 @@ final class ObjectPrivileges {
                             DATASTORE_ALLOCATE);
             case REALM -> user.hasAny("/access/realm", SYS_AUDIT, "Realm.Allocate");
             case ZONE -> mayReadSdn(ZONES + '/' + name);
-            case VNET -> mayReadVnet(Optional.of(name));
+            case VNET, VNET_FIREWALL -> mayReadVnet(Optional.of(name));
             case SUBNET -> mayReadVnet(parentOf(key));
             case SDN_CONTROLLER -> mayReadSdn("/sdn/controllers/" + name);
             case IPAM -> mayReadSdn("/sdn/ipams/" + name);

@@ -60,6 +60,7 @@ public record Reference(
         ZONE,
         VNET,
         CONTROLLER,
+        FABRIC,
         IPAM,
         DNS_SERVER,
         CPU_MODEL;

@@ -129,6 +129,8 @@ public record NameUse(ObjectKey user, String setting, String name, boolean isAdd
         key.guest().ifPresent(id -> words.add(Long.toString(id)));
         if (key.kind() == ObjectKind.SUBNET) {
             Subnet.of(key.name()).ifPresent(subnet -> addWords(subnet.zone(), words));
+        } else if (key.kind() == ObjectKind.VNET_FIREWALL) {
+            words.add(key.name());
         }
         return words;
     }

@@ -26,6 +26,7 @@ import org.jpmxcfs.materializer.views.GuestType;
  */
 public final class ObjectFile {
     private static final Pattern OF_NODE = Pattern.compile("nodes/([^/]+)/(config|host\\.fw)");
+    private static final Pattern OF_VNET = Pattern.compile("sdn/firewall/([^/]+)\\.fw");
 
     private final FileForm form;
     private final Optional<String> text; // in the form of Names; empty if there is no such file
@@ -119,6 +120,11 @@ public final class ObjectFile {
         if (firewall.matches()) {
             ObjectKey key = new ObjectKey(ObjectKind.GUEST_FIREWALL, firewall.group(1));
             return Optional.of(new FirewallForm(key));
+        }
+        Matcher ofVnet = OF_VNET.matcher(path);
+        if (ofVnet.matches()) {
+            String vnet = Names.toText(ofVnet.group(1));
+            return Optional.of(new FirewallForm(new ObjectKey(ObjectKind.VNET_FIREWALL, vnet)));
         }
         Matcher ofNode = OF_NODE.matcher(path);
         if (ofNode.matches()) {

@@ -18,7 +18,7 @@ public enum FileFamily {
     BY_OBJECT("(storage|user|domains|sdn/[a-z]+)\\.cfg"),
     /** They have no objects, and no counter in {@code .version}. */
     UNWATCHED(
-            "(ceph|sdn/firewall|priv/(acme|ceph|import|ldap|metricserver|realm|storage|zfs))/.+"
+            "(ceph|priv/(acme|ceph|import|ldap|metricserver|realm|storage|zfs))/.+"
                     + "|priv/[^/]+\\.keyring|multipath-overrides\\.conf");
 
     private final Pattern paths;

@@ -10,6 +10,7 @@ public enum ObjectKind {
     CONTAINER("ct"),
     GUEST_FIREWALL("guest-firewall"),
     NODE_FIREWALL("node-firewall"),
+    VNET_FIREWALL("vnet-firewall"),
     CLUSTER_FIREWALL("firewall"),
     DATACENTER("datacenter"),
     NODE("node"),
@@ -35,7 +36,7 @@ public enum ObjectKind {
     SDN_CONTROLLER("sdn-controller", "sdn/controllers.cfg", "controller"),
     IPAM("ipam", "sdn/ipams.cfg", "ipam", "pve"),
     SDN_DNS("sdn-dns", "sdn/dns.cfg", "dns-server"),
-    FABRIC("fabric", "sdn/fabrics.cfg"),
+    FABRIC("fabric", "sdn/fabrics.cfg", "fabric"),
     REALM("realm", "domains.cfg", "", "pam", "pve"),
     NOTIFICATION("notification", "notifications.cfg"),
     METRIC_SERVER("metric-server", "status.cfg"),
@@ -119,7 +120,10 @@ public enum ObjectKind {
     }
 
     public boolean isFirewall() {
-        return this == GUEST_FIREWALL || this == NODE_FIREWALL || this == CLUSTER_FIREWALL;
+        return this == GUEST_FIREWALL
+                || this == NODE_FIREWALL
+                || this == VNET_FIREWALL
+                || this == CLUSTER_FIREWALL;
     }
 
     public static Optional<ObjectKind> ofLabel(String label) {

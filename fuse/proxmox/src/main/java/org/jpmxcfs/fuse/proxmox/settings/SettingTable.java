@@ -149,7 +149,7 @@ final class SettingTable {
             tty                         text             all     integer
             unprivileged                boolean          all     weak=0,unset
 
-            [firewall node-firewall guest-firewall]
+            [firewall node-firewall guest-firewall vnet-firewall]
             *                           text             all     place
             comment                     text             tab     free-text
             lines                       lines            shell
@@ -159,7 +159,7 @@ final class SettingTable {
             policy_out                  text             all     place weak=ACCEPT,unset
             rules                       lines            all
 
-            [firewall guest-firewall]
+            [firewall guest-firewall vnet-firewall]
             enable                      text             all     place weak=0,unset
 
             [node-firewall]
@@ -410,7 +410,7 @@ final class SettingTable {
             exitnodes                   set              all     -> node else remove-place
             exitnodes-local-routing     boolean          tab
             exitnodes-primary           text             tab     -> node else remove-place
-            fabric                      text             tab     place
+            fabric                      text             tab     place -> fabric
             ipam                        text             tab     place -> ipam
             mac                         text             tab
             mtu                         text             all     integer
@@ -444,7 +444,7 @@ final class SettingTable {
             bgp-multipath-as-path-relax boolean          tab
             ebgp                        boolean          tab
             ebgp-multihop               text             tab     integer
-            fabric                      text             tab
+            fabric                      text             tab     -> fabric
             isis-domain                 text             tab
             isis-ifaces                 text             tab
             isis-net                    text             tab
@@ -605,6 +605,7 @@ final class SettingTable {
                     Map.entry("firewall enable", "0"),
                     Map.entry("guest-firewall enable", "0"),
                     Map.entry("node-firewall enable", "1"),
+                    Map.entry("vnet-firewall enable", "0"),
                     Map.entry("job enabled", "1"),
                     Map.entry("ha-rule disable", "0"),
                     Map.entry("metric-server disable", "0"),

@@ -548,6 +548,23 @@ class ConfigCheckTest {
     }
 
     @Test
+    void shouldFindAZoneAndAControllerWhoseFabricIsGone() {
+        Map<String, String> texts =
+                Map.of(
+                        "sdn/fabrics.cfg", "ospf_fabric: kept\n\tarea 0\n",
+                        "sdn/zones.cfg", "vxlan: one\n\tfabric kept\n\nvxlan: two\n\tfabric gone\n",
+                        "sdn/controllers.cfg", "evpn: bgp\n\tasn 65000\n\tfabric gone\n");
+
+        List<String> found = found(FindingCode.DANGLING_REFERENCE, texts);
+
+        assertEquals(2, found.size(), found.toString());
+        assertTrue(
+                found.stream()
+                        .allMatch(it -> it.contains("names fabric gone, which does not exist")),
+                found.toString());
+    }
+
+    @Test
     void shouldKnowAnExternalNodeOfAFabricAndThePoolAboveANestedOne() {
         Map<String, String> texts =
                 Map.of(
