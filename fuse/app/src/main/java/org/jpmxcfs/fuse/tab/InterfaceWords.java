@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.change.SshKey;
+import org.jpmxcfs.fuse.history.change.ValueText;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
@@ -135,6 +137,7 @@ final class InterfaceWords {
             case VM -> "VM";
             case CONTAINER -> "CT";
             case GUEST_FIREWALL, NODE_FIREWALL -> "Firewall of";
+            case VNET_FIREWALL -> "Firewall of VNet";
             case CLUSTER_FIREWALL -> "Datacenter Firewall";
             case DATACENTER -> "Datacenter Options";
             case PERMISSION -> "Permission on";
@@ -283,7 +286,7 @@ final class InterfaceWords {
 
     // --- phrases ---------------------------------------------------------------------------------
 
-    private static String phrase(ObjectKey key, SettingChange written) {
+    static String phrase(ObjectKey key, SettingChange written) {
         SettingChange setting = withKeysAsList(key, written);
         String name = setting.name();
         String label = label(key, setting);
@@ -299,16 +302,16 @@ final class InterfaceWords {
             return listPhrase(key, label, setting);
         }
         Optional<String> before = setting.before().map(value -> item(key, setting, value));
-        Optional<String> after =
-                setting.after().map(value -> item(key, setting, value)).or(() -> ifAbsent);
+        Optional<String> set = setting.after().map(value -> item(key, setting, value));
+        Optional<String> after = set.or(() -> ifAbsent);
         if (name.equals("disable") && setting.form() == ValueForm.BOOLEAN) {
             return after.equals(Optional.of("Yes")) ? "disabled" : "enabled";
         } else if (name.startsWith("enable")
                 && after.filter(it -> it.matches("Yes|No")).isPresent()) {
             return after.get().equals("Yes") ? "enabled" : "disabled";
         }
-        if (before.isEmpty() || after.isEmpty()) {
-            return SettingWords.ofValues(label, before, after);
+        if (before.isEmpty() || after.isEmpty() || (set.isEmpty() && before.equals(after))) {
+            return SettingWords.ofValues(label, before, set, ifAbsent);
         }
         SettingRow row = KnownSettings.of(key.kind(), name);
         return before.equals(after)
@@ -335,29 +338,39 @@ final class InterfaceWords {
     }
 
     private static String listPhrase(ObjectKey key, String label, SettingChange list) {
-        UnaryOperator<String> shown = item -> item(key, list, item);
+        UnaryOperator<String> words = item -> item(key, list, item);
+        // The web UI leaves out a rule's default log level, and the options of a key.
+        boolean isAmbiguous =
+                !Collections.disjoint(
+                        list.added().stream().map(words).collect(Collectors.toSet()),
+                        list.removed().stream().map(words).toList());
+        UnaryOperator<String> shown = isAmbiguous ? UnaryOperator.identity() : words;
         List<String> added = list.added().stream().map(shown).toList();
         List<String> removed = list.removed().stream().map(shown).toList();
         if (list.form() == ValueForm.LINES && added.size() == 1 && removed.size() == 1) {
             if (added.get(0).equals(DISABLED + removed.get(0))) {
-                return label + " disabled: " + removed.get(0);
+                return label + " disabled: " + ValueText.ROW.of(removed.get(0));
             }
             return removed.get(0).equals(DISABLED + added.get(0))
-                    ? label + " enabled: " + added.get(0)
-                    : "%s changed: %s -> %s".formatted(label, removed.get(0), added.get(0));
+                    ? label + " enabled: " + ValueText.ROW.of(added.get(0))
+                    : label + " changed: " + ValueText.ROW.ofChange(removed.get(0), added.get(0));
         }
         String separator = list.form().hasLines() ? "; " : ", ";
         List<String> parts = new ArrayList<>();
         if (!added.isEmpty()) {
-            parts.add(label + " added: " + SettingWords.some(added, separator));
+            parts.add(label + " added: " + some(added, separator));
         }
         if (!removed.isEmpty()) {
-            parts.add(label + " removed: " + SettingWords.some(removed, separator));
+            parts.add(label + " removed: " + some(removed, separator));
         }
         if (parts.isEmpty()) {
             // Equal values are those of a secret that has changed.
             return label + (list.before().equals(list.after()) ? " changed" : " order changed");
         }
         return String.join("; ", parts);
+    }
+
+    private static String some(List<String> items, String separator) {
+        return SettingWords.some(items.stream().map(ValueText.ROW::of).toList(), separator);
     }
 }

@@ -223,7 +223,7 @@ public record TabPlan(
     private static String wordsFor(ObjectChange change) {
         String settings =
                 change.settings().stream()
-                        .map(setting -> SettingWords.of(change.key(), setting))
+                        .map(setting -> SettingWords.inFull(change.key(), setting))
                         .collect(Collectors.joining(", "));
         return change.key()
                 + ": "

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.MarkRules;
 import org.jpmxcfs.fuse.history.change.SettingWords;
+import org.jpmxcfs.fuse.history.change.ValueText;
 import org.jpmxcfs.fuse.history.undo.ChosenSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.view.Coverage;
@@ -64,7 +66,7 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
     /** Of one change; a takeover may replace every guest. */
     private static final int ROWS_MAX = 100;
 
-    private static final int VALUE_CHARACTERS_MAX = 2_000;
+    private static final ValueText VALUES = new ValueText(2_000);
 
     /** Each row repeats them, and one that is missing is enough. */
     private static final int NEEDS_MAX = 20;
@@ -405,6 +407,11 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
         UnaryOperator<String> words = value -> InterfaceWords.value(key, shown, value);
         Optional<String> before = change.before().isEmpty() ? ifAbsent : shown.before().map(words);
         Optional<String> after = change.after().isEmpty() ? ifAbsent : shown.after().map(words);
+        if (before.equals(after)) {
+            // The words of the web UI may leave out what differs, such as the hour of an expiry.
+            before = written.before();
+            after = written.after();
+        }
         return new Setting(
                 prefix + change.name(),
                 written.before().orElse(null),
@@ -435,20 +442,32 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
     }
 
     private static Setting shortened(Setting whole) {
-        UnaryOperator<String> cut = text -> text == null ? null : shortened(text);
+        ValueText.Pair written = shortened(whole.before(), whole.after());
+        // Where the web UI has no words of its own, it shows the written value.
+        ValueText.Pair shown =
+                shortened(
+                        whole.shownBefore() == null ? whole.before() : whole.shownBefore(),
+                        whole.shownAfter() == null ? whole.after() : whole.shownAfter());
         return new Setting(
                 whole.name(),
-                cut.apply(whole.before()),
-                cut.apply(whole.after()),
+                written.before(),
+                written.after(),
                 whole.byItems(),
                 whole.label(),
-                cut.apply(whole.shownBefore()),
-                cut.apply(whole.shownAfter()));
+                Objects.equals(shown.before(), written.before()) ? null : shown.before(),
+                Objects.equals(shown.after(), written.after()) ? null : shown.after());
+    }
+
+    /** An absent value is null. */
+    private static ValueText.Pair shortened(String before, String after) {
+        return before != null && after != null
+                ? VALUES.cut(before, after)
+                : new ValueText.Pair(
+                        before == null ? null : shortened(before),
+                        after == null ? null : shortened(after));
     }
 
     static String shortened(String text) {
-        return text.codePointCount(0, text.length()) <= VALUE_CHARACTERS_MAX
-                ? text
-                : text.substring(0, text.offsetByCodePoints(0, VALUE_CHARACTERS_MAX)) + "...";
+        return VALUES.cut(text);
     }
 }

@@ -223,7 +223,7 @@ class TabReadingTest {
 
         assertEquals(1, rows.size());
         Setting notes = rows.get(0).settings().get(0);
-        assertEquals(2_003, notes.after().length());
+        assertTrue(notes.after().matches("(word ){400}\\.{3} \\[\\p{XDigit}{8}]"), notes.after());
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.TextTable;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.change.ValueText;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
@@ -104,7 +105,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                             one.setBy().map(HistoryOutput::time).orElse("-"),
                             one.setBy().map(HistoryOutput::author).orElse("-"),
                             Printable.line(one.label(subject)),
-                            Printable.line(
+                            ValueText.WHOLE.of(
                                             Escapes.readable(
                                                     one.key().kind(), one.setting(), one.value()))
                                     + one.appliedBy()

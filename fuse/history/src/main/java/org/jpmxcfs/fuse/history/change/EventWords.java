@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -313,10 +314,7 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
     @Override
     public Phrase diskAdded(Event.DiskAdded event) {
         return Phrase.of(
-                event.disk().setting()
-                        + " added ("
-                        + SettingWords.shortened(event.disk().value())
-                        + ")");
+                event.disk().setting() + " added (" + ValueText.ROW.of(event.disk().value()) + ")");
     }
 
     @Override
@@ -341,12 +339,17 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
 
     @Override
     public Phrase diskMoved(Event.DiskMoved event) {
+        // A conversion of the format may stay on its storage.
+        Function<Disk, String> place =
+                storage(event.from()).equals(storage(event.to()))
+                        ? Disk::volume
+                        : EventWords::storage;
         return Phrase.of(
                 "%s moved %s -> %s (source %s)"
                         .formatted(
                                 event.to().setting(),
-                                storage(event.from()),
-                                storage(event.to()),
+                                place.apply(event.from()),
+                                place.apply(event.to()),
                                 event.isSourceKept() ? "kept" : "deleted"));
     }
 
@@ -376,9 +379,7 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
     public Phrase diskRemoved(Event.DiskRemoved event) {
         return Phrase.of(
                 "%s removed (was %s)"
-                        .formatted(
-                                event.disk().setting(),
-                                SettingWords.shortened(event.disk().value())));
+                        .formatted(event.disk().setting(), ValueText.ROW.of(event.disk().value())));
     }
 
     @Override

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
@@ -23,17 +25,34 @@ import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** Says in a few words what happened to a setting, such as {@code memory 4096 -> 512}. */
 public final class SettingWords {
-    private static final int VALUE_CHARS_MAX = 64;
     private static final int ITEMS_MAX = 8;
 
-    private SettingWords() {}
+    /** A row counts the items of a long list, and only names a changed description. */
+    private static final SettingWords IN_ROW = new SettingWords(false);
+
+    private static final SettingWords IN_FULL = new SettingWords(true);
+
+    private final boolean isFull;
+    private final ValueText values;
+
+    private SettingWords(boolean isFull) {
+        this.isFull = isFull;
+        this.values = isFull ? ValueText.WHOLE : ValueText.ROW;
+    }
 
     /** The words for a setting whose secrets are masked, of an object that still exists. */
     public static String of(ObjectKey key, SettingChange setting) {
-        return of(key.kind(), setting, defaultOf(key, setting.name(), UnaryOperator.identity()));
+        return IN_ROW.of(
+                key.kind(), setting, defaultOf(key, setting.name(), UnaryOperator.identity()));
     }
 
-    private static String of(ObjectKind kind, SettingChange setting, Optional<String> ifAbsent) {
+    /** The same with all values and items, for a preview. */
+    public static String inFull(ObjectKey key, SettingChange setting) {
+        return IN_FULL.of(
+                key.kind(), setting, defaultOf(key, setting.name(), UnaryOperator.identity()));
+    }
+
+    private String of(ObjectKind kind, SettingChange setting, Optional<String> ifAbsent) {
         String name = setting.name();
         String before = Escapes.readable(kind, name, setting.before().orElse(""));
         String after = Escapes.readable(kind, name, setting.after().orElse(""));
@@ -50,24 +69,25 @@ public final class SettingWords {
         if (before.equals(after)
                 || before.equals(SecretSettings.MASK)
                 || after.equals(SecretSettings.MASK)
-                || name.equals(ConfigObject.DESCRIPTION)) {
+                || (!isFull && name.equals(ConfigObject.DESCRIPTION))) {
             return name + " " + verb;
         }
         if (isByItems(setting, ifAbsent)) {
-            return setting.form().hasLines() ? lines(kind, setting) : name + " " + items(setting);
+            return setting.form().hasLines() ? lines(kind, setting) : items(setting);
         }
         if (setting.before().isPresent() && setting.after().isPresent()) {
-            return name + " " + difference(KnownSettings.of(kind, name), before, after);
+            return name + " " + options(KnownSettings.of(kind, name), before, after);
         }
-        return ofValues(
+        return whole(
                 name,
                 setting.before().map(value -> before),
-                setting.after().map(value -> after).or(() -> ifAbsent));
+                setting.after().map(value -> after),
+                ifAbsent);
     }
 
     /** The words for a setting that went with its object, so that no default takes its place. */
     static String ofRemoved(ObjectKey key, SettingChange setting) {
-        return of(key.kind(), setting, Optional.empty());
+        return IN_ROW.of(key.kind(), setting, Optional.empty());
     }
 
     /**
@@ -100,16 +120,27 @@ public final class SettingWords {
                         || (setting.before().isPresent() && setting.after().isPresent()));
     }
 
-    /** The words for the whole values of a setting, or of an option in it. */
-    public static String ofValues(String name, Optional<String> before, Optional<String> after) {
-        String from = shortened(before.orElse(""));
-        String to = shortened(after.orElse(""));
+    /** The words for the whole values of a setting. */
+    public static String ofValues(
+            String name,
+            Optional<String> before,
+            Optional<String> after,
+            Optional<String> ifAbsent) {
+        return IN_ROW.whole(name, before, after, ifAbsent);
+    }
+
+    private String whole(
+            String name,
+            Optional<String> before,
+            Optional<String> after,
+            Optional<String> ifAbsent) {
         if (before.isEmpty()) {
-            return name + " set to " + to;
+            return name + " set to " + values.of(after.orElse(""));
         }
-        return after.isEmpty()
-                ? name + " removed (was " + from + ")"
-                : name + " " + from + " -> " + to;
+        // Some settings take the word "default" as a value.
+        return after.or(() -> ifAbsent.filter(words -> !words.equals(before.get())))
+                .map(next -> name + " " + values.ofChange(before.get(), next))
+                .orElseGet(() -> name + " removed (was " + values.of(before.get()) + ")");
     }
 
     private static String role(SettingChange role) {
@@ -125,39 +156,63 @@ public final class SettingWords {
                 + (terms.equals(ConfigObject.PROPAGATED) ? "" : " (" + terms + ")");
     }
 
-    private static String items(SettingChange setting) {
+    private String items(SettingChange setting) {
         List<String> items = new ArrayList<>();
-        setting.added().forEach(item -> items.add("+" + item));
-        setting.removed().forEach(item -> items.add("-" + item));
-        return some(items, " ");
+        setting.added().forEach(item -> items.add("+" + values.of(item)));
+        setting.removed().forEach(item -> items.add("-" + values.of(item)));
+        return items.isEmpty()
+                ? whole(setting.name(), setting.before(), setting.after(), Optional.empty())
+                : setting.name() + " " + joined(items, " ");
     }
 
-    private static String lines(ObjectKind kind, SettingChange setting) {
+    private String lines(ObjectKind kind, SettingChange setting) {
         String name = setting.name();
         String one = kind.isFirewall() ? name.substring(0, name.length() - 1) : name;
         List<String> added = setting.added();
         List<String> removed = setting.removed();
         if (added.size() == 1 && removed.size() == 1) {
             if (added.get(0).equals("|" + removed.get(0))) {
-                return one + " disabled: " + shortened(removed.get(0));
+                return one + " disabled: " + values.of(removed.get(0));
             }
             return removed.get(0).equals("|" + added.get(0))
-                    ? one + " enabled: " + shortened(added.get(0))
-                    : one + " " + line(kind, removed.get(0)) + " -> " + line(kind, added.get(0));
+                    ? one + " enabled: " + values.of(added.get(0))
+                    : one
+                            + " "
+                            + values.ofChange(line(kind, removed.get(0)), line(kind, added.get(0)));
         }
         List<String> words = new ArrayList<>();
-        added.forEach(line -> words.add(one + " added: " + line(kind, line)));
-        removed.forEach(line -> words.add(one + " removed: " + line(kind, line)));
-        return words.isEmpty() ? name + " reordered" : some(words, ", ");
+        added.forEach(line -> words.add(one + " added: " + values.of(line(kind, line))));
+        removed.forEach(line -> words.add(one + " removed: " + values.of(line(kind, line))));
+        if (words.isEmpty()) {
+            return name + " reordered" + (isFull ? ": " + order(kind, setting) : "");
+        }
+        return joined(words, ", ");
+    }
+
+    /** The new order, from the first line that has moved to the last. */
+    private String order(ObjectKind kind, SettingChange setting) {
+        List<String> before = setting.form().itemsOf(setting.before());
+        List<String> after = setting.form().itemsOf(setting.after());
+        int[] moved =
+                IntStream.range(0, after.size())
+                        .filter(i -> !before.get(i).equals(after.get(i)))
+                        .toArray();
+        return after.subList(moved[0], moved[moved.length - 1] + 1).stream()
+                .map(line -> values.of(line(kind, line)))
+                .collect(Collectors.joining(", then "));
     }
 
     private static String line(ObjectKind kind, String line) {
         boolean isDisabled = kind.isFirewall() && line.startsWith("|");
-        return isDisabled ? "(disabled) " + shortened(line.substring(1)) : shortened(line);
+        return isDisabled ? "(disabled) " + line.substring(1) : line;
     }
 
     /** Of values such as {@code virtio=MAC,bridge=vmbr0}, only the options that differ. */
     public static String difference(SettingRow row, String before, String after) {
+        return IN_ROW.options(row, before, after);
+    }
+
+    private String options(SettingRow row, String before, String after) {
         Map<String, String> old = PropertyString.options(before);
         Map<String, String> now = PropertyString.options(after);
         Set<String> names = new LinkedHashSet<>(now.keySet());
@@ -169,21 +224,24 @@ public final class SettingWords {
         for (String name : names) {
             Optional<String> from = Optional.ofNullable(old.get(name));
             Optional<String> to = Optional.ofNullable(now.get(name));
-            if (to.isEmpty()
-                    && row.form() == ValueForm.OPTIONS
-                    && KnownSettings.isBooleanOption(name)) {
-                to = Optional.of(defaultWords(row.defaultOfOption(name)));
-            }
+            Optional<String> ifAbsent =
+                    row.form() == ValueForm.OPTIONS && KnownSettings.isBooleanOption(name)
+                            ? Optional.of(defaultWords(row.defaultOfOption(name)))
+                            : Optional.empty();
             if (!from.equals(to)) {
-                words.add(ofValues(name, from, to).strip());
+                words.add(whole(name.isEmpty() ? "" : values.of(name), from, to, ifAbsent).strip());
             }
         }
         // An option without a name that came or went would read as if the whole setting had.
         return words.isEmpty()
                         || words.size() == names.size()
                         || old.containsKey("") != now.containsKey("")
-                ? shortened(before) + " -> " + shortened(after)
+                ? values.ofChange(before, after)
                 : String.join(" and ", words);
+    }
+
+    private String joined(List<String> words, String separator) {
+        return isFull ? String.join(separator, words) : some(words, separator);
     }
 
     /** Joins some items, and counts the rest. */
@@ -193,15 +251,5 @@ public final class SettingWords {
         }
         return String.join(separator, words.subList(0, ITEMS_MAX - 1))
                 + " and %d more".formatted(words.size() - ITEMS_MAX + 1);
-    }
-
-    /** The beginning of a value that is too long for a summary. */
-    public static String shortened(String value) {
-        if (value.isBlank()) {
-            return "\"\"";
-        }
-        return value.codePointCount(0, value.length()) <= VALUE_CHARS_MAX
-                ? value
-                : value.substring(0, value.offsetByCodePoints(0, VALUE_CHARS_MAX - 3)) + "...";
     }
 }

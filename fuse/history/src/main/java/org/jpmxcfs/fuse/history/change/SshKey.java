@@ -42,7 +42,7 @@ public record SshKey(String fingerprint, String comment) {
                                         .encodeToString(Sha256.of(key)),
                         Optional.ofNullable(parts.group(2))
                                 .map(SecretSettings::masked)
-                                .map(SettingWords::shortened)
+                                .map(ValueText.ROW::cut)
                                 .orElse("")));
     }
 
