@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.StorageTypes;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -116,6 +117,9 @@ final class GuestAdvice {
 
     /** The selected migrations of a guest share one command, which reverses them at once. */
     private void migrateBack(Guest guest, Event.Migrated migration) throws IOException {
+        if (head.isEdit() && guest.path().node().equals(migration.to())) {
+            requireRunning(guest);
+        }
         List<ChangedFile> moves = List.of(guest.changed);
         if (context.selection().isPresent()) {
             moves =
@@ -135,6 +139,27 @@ final class GuestAdvice {
             throw without("the guest has since moved to " + node);
         } else if (!origin.equals(node)) {
             throw migration(guest, moves.get(first));
+        }
+    }
+
+    /**
+     * A guest whose file was moved by hand may still run on its former node, where a migration
+     * would start it a second time. Only the node of the file can tell that it does not run there.
+     */
+    private void requireRunning(Guest guest) throws RefusedException {
+        String node = guest.path().node();
+        Optional<ProxmoxApi> api = context.target().api();
+        if (api.isEmpty()) {
+            throw without(
+                    "only Proxmox's API can tell that; if it is not, move the file back to "
+                            + guest.changed.pathBefore().orElseThrow());
+        } else if (api.get().isRunning(guest.path()).isEmpty()) {
+            throw new AdvisedException(
+                    "%s, since %s does not answer".formatted(verdict.text(), node),
+                    new Advice(
+                            List.of(new UndoReport.Command(node, "jpmxcfs undo " + head.label())),
+                            "moves the file back unless the guest is running on that node",
+                            true));
         }
     }
 

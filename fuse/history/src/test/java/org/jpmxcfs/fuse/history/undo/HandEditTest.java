@@ -360,6 +360,23 @@ class HandEditTest {
     }
 
     @Test
+    void shouldNameTheNodeOnWhichAWrongMoveCanBeUndone() throws IOException {
+        bench.edit(VM, "memory: 512\n"); // no local disk speaks against a migration
+        long moved = bench.byHand(files -> files.move(VM, ON_B));
+
+        answer("no answer from b");
+        String refusal = bench.refusal(moved);
+        answer(STOPPED);
+        bench.undo(moved);
+
+        assertContains(
+                "'jpmxcfs undo %s' on b moves the file back".formatted(bench.label(moved)),
+                refusal);
+        assertFalse(refusal.contains("migrate"), refusal);
+        assertEquals("memory: 512\n", bench.text(VM));
+    }
+
+    @Test
     void shouldRestoreARescuedGuestOnItsNewNode() throws IOException {
         answer(STOPPED);
         bench.byHand(files -> files.move(VM, ON_B));
