@@ -481,7 +481,9 @@ public record LiveMount(Path point, NodeStatus status) {
             throw new UserException(
                     "this member of the cluster has no mount: run the command on a node that has one");
         }
-        return HostedRun.current().map(HostedRun::files).orElseGet(() -> new MountedFiles(point));
+        return HostedRun.current()
+                .map(HostedRun::files)
+                .orElseGet(() -> isObserved() ? new ObservedMount(point) : new MountedFiles(point));
     }
 
     /** Removes members of its cluster through this mount. */
