@@ -305,7 +305,7 @@ class TabPlanTest {
         String refusal = refusal(AUDITOR, change).reason();
         history.save("a@pve", "user.cfg", BOB + "role:R:VM.Audit:\n");
 
-        assertTrue(refusal.contains("role R exists again"), refusal);
+        assertTrue(refusal.contains("role R was created again"), refusal);
         assertTrue(history.tab().plan(AUDITOR, change).undone());
     }
 

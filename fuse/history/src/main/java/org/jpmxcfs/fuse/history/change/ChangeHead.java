@@ -43,7 +43,7 @@ public record ChangeHead(
         if (by.isKnown()) {
             return AUTHORS.forPeople(by);
         }
-        return takeover.isPresent() ? AuthorText.UNKNOWN : node;
+        return takeover.isPresent() ? "unknown" : node;
     }
 
     /** Whether it is a task of this kind, as far as its author shows. */

@@ -90,11 +90,11 @@ public final class ChangeWords {
 
     /** The same with other words for its settings. */
     public static Line of(ChangeHead head, ChangedObject object, Vocabulary vocabulary) {
-        List<String> dependents =
-                object.dependents().stream().map(DependentObjects::noun).distinct().toList();
-        String with = dependents.isEmpty() ? "" : ", with " + String.join(", ", dependents);
         return new Line(
-                object.label(), undoPrefix(head) + EventWords.of(object, vocabulary) + with);
+                object.label(),
+                undoPrefix(head)
+                        + EventWords.of(object, vocabulary)
+                        + DependentObjects.words(object));
     }
 
     private static String undoPrefix(ChangeHead head) {

@@ -1,6 +1,11 @@
 package org.jpmxcfs.fuse.history.change;
 
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -55,8 +60,41 @@ public final class DependentObjects {
                 && names.containsAll(setting.removed());
     }
 
-    /** What a belonging is called after the word "with". */
-    static String noun(ChangedObject dependent) {
+    /**
+     * What came or went with an object, and the lists that it has joined or left, such as {@code ,
+     * with firewall; removed from pool web}. Empty if it has no dependents.
+     */
+    static String words(ChangedObject owner) {
+        Set<String> own = new LinkedHashSet<>();
+        Map<String, List<String>> lists = new TreeMap<>();
+        for (ChangedObject dependent : owner.dependents()) {
+            if (isListOfOwner(dependent)) {
+                boolean grows =
+                        dependent.sections().stream()
+                                .flatMap(section -> section.settings().stream())
+                                .anyMatch(setting -> !setting.added().isEmpty());
+                lists.computeIfAbsent(
+                                grows ? "added to" : "removed from", verb -> new ArrayList<>())
+                        .add(noun(dependent) + " " + dependent.key().name());
+            } else {
+                own.add(noun(dependent));
+            }
+        }
+        StringBuilder words =
+                new StringBuilder(own.isEmpty() ? "" : ", with " + String.join(", ", own));
+        lists.forEach((verb, names) ->
+                words.append("; %s %s".formatted(verb, SettingWords.some(names, ", "))));
+        return words.toString();
+    }
+
+    /** Whether an object exists before and after, and only lists the owner or no longer does. */
+    private static boolean isListOfOwner(ChangedObject dependent) {
+        return !dependent.sections().isEmpty()
+                && dependent.effect() == Effect.CHANGED
+                && !dependent.key().isImplicit();
+    }
+
+    private static String noun(ChangedObject dependent) {
         if (dependent.sections().isEmpty()) {
             return "secret";
         }
@@ -64,7 +102,8 @@ public final class DependentObjects {
         return switch (kind) {
             case GUEST_FIREWALL -> "firewall";
             case JOB -> "backup job";
-            case HA_RESOURCE, HA_RULE -> "HA";
+            case HA_RESOURCE -> "HA resource";
+            case HA_RULE -> "HA rule";
             default -> kind.label();
         };
     }

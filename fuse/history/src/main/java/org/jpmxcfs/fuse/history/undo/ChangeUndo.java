@@ -78,8 +78,8 @@ final class ChangeUndo {
     private record InEffect(ObjectKey key, String setting, boolean isOtherPending) {
         RefusedException refusal() {
             return new RefusedException(
-                    "jpmxcfs finds no way to revert %s of %s, which still has the value from this change"
-                            .formatted(setting, key),
+                    "jpmxcfs finds no way to revert %s, which still has the value from this change"
+                            .formatted(key.describe(setting)),
                     isOtherPending
                             ? "another value is pending until the guest restarts"
                             : "change it in Proxmox");

@@ -191,7 +191,10 @@ final class Dependence {
         if (isRemoved || altered.stream().anyMatch(it -> mayTakeAway(object, it))) {
             Risk risk = isRemoved ? Risk.BROKEN_REFERENCE : Risk.ALTERED_OBJECT;
             for (Usage usage : usages) {
-                String text = "%s uses %s".formatted(usage.use().user(), object);
+                ObjectKey user = usage.use().user();
+                boolean isPlainPart = user.kind().isFirewall() && user.isImplicit();
+                String text =
+                        "%s uses %s".formatted(isPlainPart ? user.withSection("") : user, object);
                 obstacles.add(new Obstacle(text, List.of(usage.by()), risk));
             }
         } else if (!usages.isEmpty()) {

@@ -42,8 +42,10 @@ public final class DependentChangesException extends RefusedException {
 
     private static String withAuthor(
             String what, ChangeHead by, Function<ChangeHead, String> authors) {
-        String user = by.by().isKnown() ? authors.apply(by) : by.node();
-        return "%s, by %s in change %s".formatted(what, user, by.label());
+        String user = by.by().isKnown() ? authors.apply(by) : by.author();
+        // After other words, "by" would seem to belong to the last of them.
+        boolean isPassive = what.endsWith(" was removed") || what.endsWith(" was created again");
+        return "%s%s by %s in change %s".formatted(what, isPassive ? "" : ",", user, by.label());
     }
 
     boolean onlyUseObject() {

@@ -174,7 +174,7 @@ record FileUndo(
             return;
         } else if (present.isEmpty()) {
             throw refusal(
-                    Printable.path(file.path()) + " no longer exists",
+                    Printable.path(file.path()) + " was removed",
                     byHand(),
                     later.touching(Optional.empty(), Optional.empty()));
         }
@@ -267,9 +267,7 @@ record FileUndo(
                 return;
             }
             throw refusal(
-                    "%s of %s was set again".formatted(found.setting(), found.key()),
-                    byHand(),
-                    found.by());
+                    found.key().describe(found.setting()) + " was set again", byHand(), found.by());
         }
         draft.put(path, reversal.content());
         reversal.notes().forEach(draft::note);

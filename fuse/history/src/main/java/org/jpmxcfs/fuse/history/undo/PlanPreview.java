@@ -2,8 +2,13 @@ package org.jpmxcfs.fuse.history.undo;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
@@ -15,6 +20,7 @@ import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -78,7 +84,52 @@ public final class PlanPreview {
                 return;
             }
         }
-        addFile(action);
+        if (!addSecrets(action)) {
+            addFile(action);
+        }
+    }
+
+    /** Names the owners of the secrets that a file gets or loses. Returns whether there are any. */
+    private boolean addSecrets(Action action) {
+        int count = items.size();
+        SecretOwners.ofFile(action.path())
+                .ifPresent(owner ->
+                        addSecret(
+                                owner,
+                                "secret",
+                                action.present().isPresent(),
+                                action.wanted().isPresent()));
+        Optional<EntryFile> file = EntryFile.at(action.path()).filter(EntryFile::hasSecrets);
+        Optional<Map<String, String>> present = file.flatMap(it -> entries(it, action.present()));
+        Optional<Map<String, String>> planned = file.flatMap(it -> entries(it, action.wanted()));
+        if (present.isPresent() && planned.isPresent()) {
+            Set<String> names = new TreeSet<>(present.get().keySet());
+            names.addAll(planned.get().keySet());
+            for (String name : names) {
+                String now = present.get().get(name);
+                String then = planned.get().get(name);
+                if (!Objects.equals(now, then)) {
+                    addSecret(
+                            file.get().keyOf(name),
+                            file.get().nounOf(name),
+                            now != null,
+                            then != null);
+                }
+            }
+        }
+        return items.size() > count;
+    }
+
+    private static Optional<Map<String, String>> entries(EntryFile file, Optional<byte[]> content) {
+        return content.isPresent() ? file.entries(content.get()) : Optional.of(Map.of());
+    }
+
+    private void addSecret(ObjectKey owner, String noun, boolean isPresent, boolean isPlanned) {
+        String what =
+                isPresent && isPlanned
+                        ? "gets its earlier " + noun
+                        : noun + (isPlanned ? " comes back" : " is removed");
+        items.add(new Item(owner.toString(), what));
     }
 
     private void addGuest(GuestPath guest, Action action, List<ObjectChange> changes) {
@@ -132,7 +183,7 @@ public final class PlanPreview {
             return;
         }
         for (SettingChange setting : Disclosure.WITHOUT_SECRETS.of(change).settings()) {
-            items.add(new Item(label, SettingWords.of(change.key(), setting)));
+            items.add(new Item(label, SettingWords.inFull(change.key(), setting)));
         }
     }
 
@@ -142,7 +193,10 @@ public final class PlanPreview {
                 switch (action.kind()) {
                     case DELETE -> "is removed";
                     case MAKE_DIRECTORY, CREATE -> "comes back";
-                    case REPLACE, EXCHANGE -> "changes";
+                    case REPLACE, EXCHANGE ->
+                            action.difference().isSecret()
+                                    ? "gets an earlier content, which is secret"
+                                    : "changes";
                     case MOVE -> "moves back from " + Printable.path(action.presentPath());
                 };
         boolean isShown = action.kind() == Kind.REPLACE && !action.difference().isSecret();

@@ -78,6 +78,23 @@ class CredentialUndoTest {
     }
 
     @Test
+    void shouldNameTheOwnersOfSecretsInAPreview() throws IOException {
+        bench.files().makeDirectoriesAbove("priv/storage/x");
+        bench.save("priv/shadow.cfg", "ann:hunter1:\nbob:hunter2:\ncy:hunter3:\n");
+        long passwords = bench.save("priv/shadow.cfg", "ann:hunter4:\ncy:hunter3:\ndan:hunter5:\n");
+        bench.save("priv/storage/pbs.pw", "hunter6\n");
+        long storage = bench.save("priv/storage/pbs.pw", "hunter7\n");
+
+        assertEquals(
+                List.of(
+                        "user ann@pve: gets its earlier password",
+                        "user bob@pve: password comes back",
+                        "user dan@pve: password is removed"),
+                bench.preview(passwords));
+        assertEquals(List.of("storage pbs: gets its earlier secret"), bench.preview(storage));
+    }
+
+    @Test
     void shouldSayWhichSecretsOfProxmoxARestoreBringsBack() throws IOException {
         // given
         bench.save("priv/shadow.cfg", "ann:hunter1:\nbob:hunter2:\n");

@@ -150,7 +150,7 @@ class GuestUndoTest {
         long destruction = destroyGuestWithDependents();
         bench.save("ha/resources.cfg", "vm: 103\n\tstate stopped\n");
 
-        assertContains("exists again", bench.refusal(destruction));
+        assertContains("was created again", bench.refusal(destruction));
     }
 
     @Test

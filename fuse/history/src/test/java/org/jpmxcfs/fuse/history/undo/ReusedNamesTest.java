@@ -96,6 +96,21 @@ class ReusedNamesTest {
     }
 
     @Test
+    void shouldNotLeaveTheFirewallOfAVnetBehind() throws IOException {
+        String firewall = "sdn/firewall/lan.fw";
+        bench.files().makeDirectoriesAbove(firewall);
+        long created = save(VNETS, "vnet: lan");
+        save(firewall, "[RULES]\nFORWARD DROP");
+
+        assertEquals(List.of("vnet-firewall lan: rule added: FORWARD DROP"), bench.newestWords());
+        assertContains("vnet-firewall lan uses vnet lan", bench.refusal(created));
+
+        bench.carryOut(
+                bench.plan(new UndoOptions(false).withCascade(true), undo -> undo.of(created)));
+        assertEquals("(missing)", bench.text(firewall));
+    }
+
+    @Test
     void shouldNotConnectAGuestToAVnetUntilItsRemovalIsUndone() throws IOException {
         save(VNETS, "vnet: lan");
         save(GUEST, CARD + "lan");
@@ -103,7 +118,7 @@ class ReusedNamesTest {
         long removed = save(VNETS, "");
 
         assertContains(
-                "vm 103: vnet lan was removed, by anna@pve in change " + bench.label(removed),
+                "vm 103: vnet lan was removed by anna@pve in change " + bench.label(removed),
                 bench.refusal(moved));
 
         bench.undo(removed);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
-import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +12,7 @@ class UndoReportTest {
     @Test
     void shouldNotNameTheNodeThatFoundTheDifferencesOfAGap() {
         assertEquals("node1", listedUser(Optional.empty()));
-        assertEquals(AuthorText.UNKNOWN, listedUser(Optional.of("no observer was running")));
+        assertEquals("unknown", listedUser(Optional.of("no observer was running")));
     }
 
     private static String listedUser(Optional<String> takeover) {

@@ -142,7 +142,7 @@ class UndoTest {
         long deletion = bench.save(STORAGES, "dir: other\n\tpath /o\n");
         bench.save(STORAGES, "dir: other\n\tpath /o\n\ndir: data\n\tpath /new\n");
 
-        assertContains("storage data exists again", bench.refusal(deletion));
+        assertContains("storage data was created again", bench.refusal(deletion));
     }
 
     @Test
@@ -260,7 +260,7 @@ class UndoTest {
         bench.task("anna@pve", "rm", files -> files.delete(FILE));
         long deletion = bench.task("ben@pve", "rm", files -> files.delete("other"));
         assertContains(
-                "other no longer exists, by ben@pve in change " + bench.label(deletion),
+                "other was removed by ben@pve in change " + bench.label(deletion),
                 bench.refusal(move));
     }
 

@@ -193,7 +193,7 @@ class HistoryViewTest {
         long first = destroyDb();
 
         assertEquals(
-                "ann@pve | vm 103 db: destroyed, with pool, permission, firewall, backup job, HA\n",
+                "ann@pve | vm 103 db: destroyed, with permission, firewall, HA resource; removed from pool prod, backup job nightly\n",
                 told());
         try (HistoryView view = story.view()) {
             Change change = view.change(story.lastIndex()).orElseThrow();

@@ -6,6 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /**
  * Names an object, or one section of it.
@@ -83,6 +84,18 @@ public record ObjectKey(ObjectKind kind, String name, String section) {
             }
             default -> OptionalLong.empty();
         };
+    }
+
+    /**
+     * A setting as the subject of a sentence, such as {@code memory of vm 103}. The list of a
+     * firewall's section is {@code a rule of firewall}.
+     */
+    public String describe(String setting) {
+        if (kind.isFirewall() && ValueForm.of(kind, setting).hasLines()) {
+            ObjectKey owner = section.equals(setting) ? withSection("") : this;
+            return "a %s of %s".formatted(setting.substring(0, setting.length() - 1), owner);
+        }
+        return setting + " of " + this;
     }
 
     /** Such as {@code storage nas} or {@code vm 103 snapshot before-upgrade}. */

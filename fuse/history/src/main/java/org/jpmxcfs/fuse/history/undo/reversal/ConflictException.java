@@ -39,7 +39,7 @@ public final class ConflictException extends Exception {
 
     static ConflictException ofSetting(ObjectKey object, String setting) {
         return new ConflictException(
-                "%s of %s was changed again".formatted(setting, object),
+                object.describe(setting) + " was changed again",
                 Optional.of(object),
                 Optional.of(setting));
     }

@@ -109,7 +109,7 @@ public final class FileReversal {
                 }
                 case REMOVED -> {
                     if (now.isPresent()) {
-                        throw ConflictException.ofExistence(key, "exists again");
+                        throw ConflictException.ofExistence(key, "was created again");
                     }
                     yield present.spelledLike(before).with(before.find(key).orElseThrow());
                 }
@@ -125,7 +125,7 @@ public final class FileReversal {
         ObjectKey key = change.key();
         Optional<ConfigObject> now = present.find(key);
         if (now.isEmpty() && !key.isImplicit()) {
-            throw ConflictException.ofExistence(key, "no longer exists");
+            throw ConflictException.ofExistence(key, "was removed");
         }
         ObjectFile result = present;
         for (SettingChange setting : change.settings()) {
@@ -160,9 +160,9 @@ public final class FileReversal {
                 || Versions.isSame(file.present(), file.before())) {
             return Reversal.of(file.before());
         } else if (file.after().isEmpty()) {
-            throw new ConflictException(path + " exists again");
+            throw new ConflictException(path + " was created again");
         } else if (file.present().isEmpty()) {
-            throw new ConflictException(path + " no longer exists");
+            throw new ConflictException(path + " was removed");
         } else if (file.before().isEmpty()) {
             throw new ConflictException(path + " was changed since it was created");
         } else if (!Names.isText(file.present().get()) || !Names.isText(file.before().get())) {

@@ -166,7 +166,7 @@ public final class GuestReversal {
             throws ConflictException, RefusedException {
         if (content.isPresent()) {
             if (present.isEmpty() || !before.changesTo(present.get()).isEmpty()) {
-                throw ConflictException.ofExistence(key, "exists again");
+                throw ConflictException.ofExistence(key, "was created again");
             }
             return content;
         }

@@ -85,7 +85,7 @@ public record SettingMerge(ObjectFile withOurs, ObjectFile withTheirs, List<Stri
 
     private static String name(ObjectChange conflict) {
         return conflict.effect() == ObjectChange.Effect.CHANGED
-                ? conflict.settings().get(0).name() + " of " + conflict.key()
+                ? conflict.key().describe(conflict.settings().get(0).name())
                 : conflict.key().toString();
     }
 }

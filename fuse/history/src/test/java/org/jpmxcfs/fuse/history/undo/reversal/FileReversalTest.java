@@ -45,8 +45,8 @@ class FileReversalTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "a|;   -;    b|;    notes exists again",
-                "a|;   b|;   -;     notes no longer exists",
+                "a|;   -;    b|;    notes was created again",
+                "a|;   b|;   -;     notes was removed",
                 "-;    a|;   b|;    notes was changed since it was created",
                 "a|;   b|;   b|\0|; notes was changed again, and cannot be merged because it is not a text file",
                 "a\0|; b|;   b|c|;  notes was changed again, and cannot be merged because it is not a text file",
@@ -84,7 +84,7 @@ class FileReversalTest {
             delimiter = ';',
             value = {
                 "|;                dir: a|;            dir: a|>shared 1|;  storage a was changed since it was created",
-                "dir: a|>path /a|; dir: a|>path /b|;   dir: b|;            storage a no longer exists",
+                "dir: a|>path /a|; dir: a|>path /b|;   dir: b|;            storage a was removed",
                 "dir: a|>path /a|; dir: a|>path /b|;   dir: a|>path /c|;   path of storage a was changed again",
                 // Without a list, a storage is on all nodes.
                 "dir: a|;          dir: a|>nodes m|;   dir: a|>nodes m,n|; nodes of storage a was changed again",
@@ -161,7 +161,7 @@ class FileReversalTest {
 
     @Test
     void shouldNotOrderRulesThatBothSidesOfAMergeHavePutOnTop() {
-        assertEquals(List.of("rules of firewall rules"), merge("1", "21", "31").conflicts());
+        assertEquals(List.of("a rule of firewall"), merge("1", "21", "31").conflicts());
         assertEquals(rules("34"), ShortForm.of(merge("12", "32", "14").withOurs().content()));
     }
 

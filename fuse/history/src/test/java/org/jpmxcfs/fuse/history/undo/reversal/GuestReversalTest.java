@@ -97,10 +97,10 @@ class GuestReversalTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "cores: 1|; -; cores: 2|; exists again",
-                "cores: 1|; -; a\0|; exists again",
+                "cores: 1|; -; cores: 2|; was created again",
+                "cores: 1|; -; a\0|; was created again",
                 "-; cores: 1|; cores: 1||[s]|snaptime: 1|; was changed since it was created",
-                "cores: 1|; cores: 2|; -; no longer exists",
+                "cores: 1|; cores: 2|; -; was removed",
                 "scsi0: $A|; scsi0: $A,ssd=1|; scsi0: $B,ssd=1|unused0: $A|; scsi0 of vm 103 was changed again",
                 "scsi0: $A|; unused0: $A|; cores: 1|; unused0 of vm 103 was changed again",
                 "cores: 1|; cores: 1|scsi0: $A|; boot: order=scsi0|scsi0: $A|; boot of vm 103 was changed again",
