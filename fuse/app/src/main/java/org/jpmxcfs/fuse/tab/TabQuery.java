@@ -3,9 +3,7 @@ package org.jpmxcfs.fuse.tab;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.fuse.history.change.RowSearch;
 
 /**
  * Selects the changes of one tab. 0 and the empty text stand for no limit.
@@ -17,8 +15,7 @@ import org.jpmxcfs.materializer.history.LateAuthor;
  * @param before only changes with a lower number
  * @param destroyed only the destructions of guests
  * @param limit how many changes
- * @param search words that must all occur in a row: in its object, summary, name, author or
- *     settings, or as its client
+ * @param search the words of a {@link RowSearch}
  * @param kinds labels of kinds of objects
  * @param marked only rows with a mark
  */
@@ -70,21 +67,6 @@ public record TabQuery(
 
     boolean wantsKind(String label) {
         return kinds.isEmpty() || kinds.contains(label);
-    }
-
-    /**
-     * Whether the search finds a row. It must get only what the user may see, so that it finds
-     * nothing that is hidden.
-     *
-     * @param texts of the row; a null is skipped
-     */
-    boolean finds(Stream<String> texts, String client) {
-        if (search.isBlank() || LateAuthor.isClientFound(client, search.strip())) {
-            return true;
-        }
-        String text = texts.filter(Objects::nonNull).collect(Collectors.joining("\n"));
-        return Stream.of(search.split("\\s+", -1))
-                .allMatch(word -> contains(text, word) || LateAuthor.isClientFound(client, word));
     }
 
     boolean wantsUser(String shown) {

@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.MarkRules;
+import org.jpmxcfs.fuse.history.change.RowSearch;
 import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.change.ValueText;
 import org.jpmxcfs.fuse.history.undo.ChosenSettings;
@@ -79,26 +80,21 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
             String description,
             List<Setting> settings,
             Optional<ChangeMark> mark) {
-        Stream<String> texts(ChangeHead head, String author) {
-            Stream<String> heading =
-                    Stream.of(
-                            object.label(),
-                            InterfaceWords.title(object),
-                            summary,
-                            description,
-                            head.label(),
-                            author);
-            return Stream.concat(heading, settings.stream().flatMap(Part::textsOf));
-        }
-
-        private static Stream<String> textsOf(Setting one) {
-            return Stream.of(
-                    one.name(),
-                    one.label(),
-                    one.before(),
-                    one.after(),
-                    one.shownBefore(),
-                    one.shownAfter());
+        /** What the row prints, in the words of the files and in those of Proxmox's interface. */
+        Stream<String> texts() {
+            return Stream.concat(
+                            Stream.of(
+                                    object.label(),
+                                    InterfaceWords.title(object),
+                                    summary,
+                                    description),
+                            settings.stream()
+                                    .flatMap(one ->
+                                            Stream.of(
+                                                    one.label(),
+                                                    one.shownBefore(),
+                                                    one.shownAfter())))
+                    .filter(Objects::nonNull);
         }
     }
 
@@ -113,6 +109,8 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
         List<ChangedObject> visible = allowed.objectsOf(change);
         List<ChangedObject> objects = oneEach(visible);
         MarkRules marks = new MarkRules(change);
+        RowSearch search = new RowSearch(query.search());
+        RowSearch.Byline by = new RowSearch.Byline(head.label(), author, allowed.client(head));
         List<Part> found = new ArrayList<>();
         for (ChangedObject object : objects) {
             Optional<ChangeMark> mark = marks.of(object).stream().findFirst();
@@ -121,7 +119,7 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                     && (!query.destroyed() || isLastOfGuest(head, object))) {
                 Part part = part(head, object, mark);
                 if ((query.setting().isEmpty() || !part.settings().isEmpty())
-                        && query.finds(part.texts(head, author), allowed.client(head))) {
+                        && search.finds(by, object, part.texts())) {
                     found.add(part);
                 }
             }

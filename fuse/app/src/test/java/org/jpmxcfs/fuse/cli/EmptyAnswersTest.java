@@ -139,7 +139,7 @@ class EmptyAnswersTest {
         for (String word : List.of("storage.cfg", "nas", "100")) {
             CommandRun run = run("history " + word);
             assertEquals(0, run.status(), run::toString);
-            assertTrue(run.err().contains("; changes were deleted up to "), run::toString);
+            assertTrue(run.err().contains("; the history begins at "), run::toString);
         }
     }
 

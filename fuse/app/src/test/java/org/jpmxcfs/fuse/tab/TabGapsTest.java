@@ -207,7 +207,7 @@ class TabGapsTest {
         assertEquals("", history("nobody").out(), "below an error");
         CommandRun empty = history("--setting=memory");
         assertEquals("", empty.out());
-        assertTrue(empty.err().contains("no such change; changes were not recorded in 14 gaps"));
+        assertTrue(empty.err().contains("no such change; the history has 14 gaps"));
     }
 
     @Test

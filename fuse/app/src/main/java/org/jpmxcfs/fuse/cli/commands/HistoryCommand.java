@@ -111,9 +111,9 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             names = "--search",
             paramLabel = "TEXT",
             description =
-                    "Only changes that added or removed a value with this text, or that"
-                            + " have it in the name of an object or role, as their ID, or as the"
-                            + " client's address.")
+                    "Only rows that have all these words: as their ID or client's address, in their author,"
+                            + " object or description, or in a setting that they changed. Secrets, comment lines"
+                            + " and the content of files without settings are not searched.")
     private String search;
 
     @Option(
@@ -305,7 +305,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
-    /** A word stands for an object, else for an author, else for a change. */
+    /** A word stands for an object, else for an author, a user without its realm, or a change. */
     private ChangeQuery named(HistoryReader history, Subject unknown) throws IOException {
         HistoryView view = history.view();
         String word = Printable.line(path);
@@ -315,20 +315,21 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                 new ChangeFilter(filter.since(), filter.until(), Optional.of(path), filter.path());
         boolean isAuthor =
                 by == null && !view.newest(ChangeQuery.of(all.subject(), ofAuthor), 1).isEmpty();
-        if (view.hasObject(path)) {
-            if (search != null) {
-                throw misuse(
-                        "--search cannot be combined with the name of an object: leave one out");
-            }
+        Optional<Subject> objects = view.guests().objects(path);
+        if (objects.isPresent()) {
             if (isAuthor) {
                 note("--by=%s lists what this user has changed".formatted(word));
             }
-            return all.searching(Optional.of(path), Scope.OBJECT_NAMES);
+            return query(objects.get(), filter);
         }
         history.suggestLongerPaths(unknown);
         if (isAuthor) {
             note("%s is taken for --by=%1$s".formatted(word));
             return all.withFilter(ofAuthor);
+        }
+        Optional<Subject> user = view.guests().user(path);
+        if (user.isPresent()) {
+            return query(user.get(), filter);
         }
         Optional<Change> change = history.changeNamed(path);
         if (change.isEmpty()) {
@@ -375,8 +376,20 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             return;
         }
         listing.progress().clear();
-        if (subject instanceof Subject.OfGuest) {
-            note(Printable.line(path) + " is " + Printable.path(subject.path()));
+        if (subject instanceof Subject.OfGuest of) {
+            GuestLife guest = of.guest();
+            long last = guest.endIndex().orElse(Long.MAX_VALUE) - 1;
+            String remedy = changes.isBySteps(false) ? "leave out --steps" : "add --objects";
+            note(
+                    Printable.line(path)
+                            + " is "
+                            + Printable.path(subject.path())
+                            + history.view()
+                                    .guests()
+                                    .otherParts(guest, guest.firstIndex(), last)
+                                    .map(parts ->
+                                            "; to see its %s too, %s".formatted(parts, remedy))
+                                    .orElse(""));
         }
         boolean isJson = json.isWanted();
         ChangeFilter filter = filter(history, changes.filesIn(subject.path(), isJson));
@@ -414,9 +427,6 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         HistoryReader history = listing.history();
         List<String> parts = new ArrayList<>(List.of(nothing()));
         history.view().coverage().caveat(query).ifPresent(parts::add);
-        if (search != null) {
-            parts.add("secrets, comments and files without settings are not searched");
-        }
         if (by != null) {
             ChangeFilter ofAuthor =
                     new ChangeFilter(

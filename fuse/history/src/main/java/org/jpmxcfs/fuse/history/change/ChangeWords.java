@@ -64,23 +64,22 @@ public final class ChangeWords {
 
     /** A line for each object with all of its settings, for a change that was narrowed to a few. */
     public static List<Line> bySetting(Change change) {
-        List<Line> lines = new ArrayList<>();
-        for (ChangedObject object : new ChangeEvents(change).flat()) {
-            String event =
-                    switch (object.effect()) {
-                        case ADDED -> "created: ";
-                        case REMOVED ->
-                                object.has(Event.Destroyed.class) ? "destroyed: " : "removed: ";
-                        case CHANGED -> "";
-                    };
-            String what =
-                    object.sections().isEmpty()
-                            ? EventWords.of(object, OF_FILES)
-                            : (event + EventWords.ofSettings(object))
-                                    .replaceFirst("^(\\w+): $", "$1");
-            lines.add(new Line(object.label(), undoPrefix(change.head()) + what));
-        }
-        return lines;
+        return new ChangeEvents(change)
+                .flat().stream().map(object -> bySetting(change.head(), object)).toList();
+    }
+
+    static Line bySetting(ChangeHead head, ChangedObject object) {
+        String event =
+                switch (object.effect()) {
+                    case ADDED -> "created: ";
+                    case REMOVED -> object.has(Event.Destroyed.class) ? "destroyed: " : "removed: ";
+                    case CHANGED -> "";
+                };
+        String what =
+                object.sections().isEmpty()
+                        ? EventWords.of(object, OF_FILES)
+                        : (event + EventWords.ofSettings(object)).replaceFirst("^(\\w+): $", "$1");
+        return new Line(object.label(), undoPrefix(head) + what);
     }
 
     /** The line of one object of a change. */
@@ -97,7 +96,7 @@ public final class ChangeWords {
                         + DependentObjects.words(object));
     }
 
-    private static String undoPrefix(ChangeHead head) {
+    static String undoPrefix(ChangeHead head) {
         return head.undoLabel().map(label -> "undo of " + label + ": ").orElse("");
     }
 

@@ -5,7 +5,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.RowSearch;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
@@ -14,8 +16,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  *
  * @param filter by time, author and path
  * @param setting the name of a setting, in which {@code *} stands for anything
- * @param search a text, in upper or lower case, in a value that came or went, or in the name of an
- *     object or role; or the name of a change
+ * @param search the words of a {@link RowSearch}
  * @param scope where the search looks
  * @param withQuiet also changes that {@link ChangeWords#of} has no words for, such as of locks
  * @param kinds of objects; empty for all
@@ -30,12 +31,10 @@ public record ChangeQuery(
         Set<ObjectKind> kinds) {
     /** Where a search looks. */
     public enum Scope {
-        /** Values, and parts of names. */
+        /** Rows and settings. */
         VALUES,
         /** Also the addresses of clients, which only root may learn from a search. */
-        VALUES_AND_CLIENTS,
-        /** Only whole names of objects. A user's name also finds its tokens and permissions. */
-        OBJECT_NAMES
+        VALUES_AND_CLIENTS
     }
 
     /** A query for objects of all kinds. */
@@ -82,17 +81,25 @@ public record ChangeQuery(
     public boolean isAnsweredByView() {
         return isBySetting()
                 || !kinds.isEmpty()
-                || subject instanceof Subject.OfGuest
+                || !(subject instanceof Subject.OfPath)
                 || (!withQuiet && ChangeFilter.isInView(subject.path()));
+    }
+
+    RowSearch.Byline byline(ChangeHead head) {
+        String client = scope == Scope.VALUES_AND_CLIENTS ? head.client() : "";
+        return new RowSearch.Byline(head.label(), head.author(), client);
     }
 
     /** The words for a change that this query has found. */
     public List<ChangeWords.Line> words(Change change) {
-        if (scope == Scope.OBJECT_NAMES && setting.isEmpty()) {
-            return withQuiet ? ChangeWords.withQuiet(change) : ChangeWords.atLeastOne(change);
-        }
-        if (isBySetting()) {
+        if (setting.isPresent()) {
             return ChangeWords.bySetting(change);
+        }
+        if (search.isPresent()) {
+            return new RowSearch(search.get()).lines(change, byline(change.head()), withQuiet);
+        }
+        if (subject instanceof Subject.OfObjects && !withQuiet) {
+            return ChangeWords.atLeastOne(change);
         }
         return withQuiet || !isAnsweredByView() || createsOrDeletesSubject(change)
                 ? ChangeWords.withQuiet(change)

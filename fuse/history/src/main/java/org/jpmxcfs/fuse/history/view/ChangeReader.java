@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -177,21 +177,18 @@ final class ChangeReader {
     }
 
     Change change(ChangeHead head) throws IOException {
-        return change(head, file -> true, Optional::of, false);
+        return change(head, file -> true, UnaryOperator.identity(), false);
     }
 
     /**
      * A part of a change.
      *
      * @param mayBeWanted tests a file before its objects are read
-     * @param part narrows a file, or drops it
+     * @param part narrows the change; a very large one, file by file
      * @param needsObjects whether all files are read with their objects, however many they are
      */
     Change change(
-            ChangeHead head,
-            FileTest mayBeWanted,
-            Function<ChangedFile, Optional<ChangedFile>> part,
-            boolean needsObjects)
+            ChangeHead head, FileTest mayBeWanted, UnaryOperator<Change> part, boolean needsObjects)
             throws IOException {
         Map<String, PathRow> rows = paths(head);
         Map<Long, String> pathsOfGuests = new HashMap<>();
@@ -208,7 +205,7 @@ final class ChangeReader {
             for (FileRows one : all) {
                 files.add(file(one.from(), one.to(), objects));
             }
-            return new Change(head, files, Cleanups.in(database, head, files)).narrowed(part);
+            return part.apply(new Change(head, files, Cleanups.in(database, head, files)));
         }
         for (FileRows one : all) {
             ChangedFile file = file(one.from(), one.to(), Map.of());
@@ -221,7 +218,9 @@ final class ChangeReader {
             } else {
                 file = asLines(file);
             }
-            part.apply(file).ifPresent(files::add);
+            files.addAll(
+                    part.apply(new Change(head, List.of(file), Optional.empty(), List.of()))
+                            .files());
         }
         return new Change(head, files, Optional.empty(), List.of());
     }

@@ -6,37 +6,38 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.DependentObjects;
 import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
-import org.jpmxcfs.fuse.history.view.ChangeQuery.Scope;
+import org.jpmxcfs.fuse.history.change.RowSearch;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.Plural;
-import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -58,6 +59,50 @@ final class ChangeSearch {
             CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE
             """;
 
+    /** Selects the changes of files that may stand for an object, as a password does for a user. */
+    private static final String OF_ENTRIES =
+            """
+            SELECT change FROM files WHERE path IN (
+                SELECT id FROM paths WHERE path GLOB 'priv/*' OR path = 'corosync.conf')
+            """;
+
+    /**
+     * Selects the changes whose rows may print the pattern ?1 of a {@link RowSearch}. Beside what a
+     * change wrote, a row prints the name of its guest, the snapshot of a rollback, the value that
+     * a pending one is to replace, and the ID (?2) of a change that it undid or that has made an
+     * entry of user.cfg invalid. ?3 are the authors with the pattern, and ?4 the unknown ones.
+     */
+    private static final String WITH_PATTERN =
+            """
+            WITH found AS MATERIALIZED (SELECT id FROM texts WHERE coalesce(text LIKE ?1, 1))
+            SELECT s.change FROM found CROSS JOIN facts f ON f.value = found.id
+                CROSS JOIN steps s ON s.entry IN (f.since, f.until)
+            UNION ALL SELECT own.change FROM found CROSS JOIN facts f ON f.value = found.id
+                CROSS JOIN keys k ON k.id = f.key AND k.name IN ('name', 'hostname', 'parent')
+                CROSS JOIN files own ON own.guest = f.object AND own.guest != 0
+            UNION ALL SELECT e.change FROM found CROSS JOIN facts f ON f.value = found.id
+                CROSS JOIN keys k ON k.id = f.key
+                CROSS JOIN keys pending ON pending.name = k.name AND pending.section = 'pending'
+                CROSS JOIN edits e ON e.key = pending.id AND e.object = f.object
+            UNION ALL %s o.kind || ' ' || o.name LIKE ?1
+            UNION ALL SELECT change FROM edits WHERE key IN (
+                SELECT id FROM keys WHERE name LIKE ?1 OR section LIKE ?1)
+            UNION ALL SELECT change FROM files WHERE path IN (SELECT id FROM paths WHERE path LIKE ?1)
+            UNION ALL %s
+            UNION ALL SELECT change FROM files WHERE ?5 AND (uid_was LIKE ?1 OR uid_now LIKE ?1)
+            UNION ALL SELECT id FROM change_log WHERE client LIKE ?1 OR takeover LIKE ?1
+                OR (task != '' AND (task LIKE ?1 OR task GLOB 'undo *'))
+                OR author IN (SELECT value FROM json_each(?3))
+                OR (author IN (SELECT value FROM json_each(?4))
+                    AND coalesce((SELECT name FROM nodes WHERE id = origin), origin) LIKE ?1)
+            UNION ALL SELECT change FROM steps WHERE name = ?2
+            UNION ALL SELECT later.change FROM steps s CROSS JOIN paths p CROSS JOIN files later
+                WHERE s.name = ?2 AND p.path = 'user.cfg' AND later.path = p.id
+                AND later.change > s.change
+            LIMIT ?6\
+            """
+                    .formatted(OF_OBJECTS, OF_ENTRIES);
+
     /** A file had a path during the changes with ids from one to another. */
     private record Period(String path, long first, long last) {}
 
@@ -68,10 +113,11 @@ final class ChangeSearch {
     private final ChangeReader reader;
     private final ChangeQuery query;
     private final Optional<Pattern> setting;
+    private final Optional<RowSearch> search;
     private final List<String> conditions = new ArrayList<>();
     private final List<Object> values = new ArrayList<>();
     private final List<Period> periods = new ArrayList<>();
-    private Optional<Set<String>> searchedObjects = Optional.empty(); // until it is needed
+    private final Map<String, Set<String>> searchedObjects = new HashMap<>(); // by pattern
     private boolean isByIds; // few changes match, so they are looked up and then sorted
 
     ChangeSearch(DerivedDatabase database, ChangeQuery query) throws IOException {
@@ -81,6 +127,7 @@ final class ChangeSearch {
         this.setting =
                 query.setting()
                         .map(name -> Pattern.compile(Pattern.quote(name).replace("*", "\\E.*\\Q")));
+        this.search = query.search().map(RowSearch::new);
         selectSubject();
         selectSettings();
         selectAuthors();
@@ -112,7 +159,10 @@ final class ChangeSearch {
                 row -> {
                     out.accept(
                             reader.change(
-                                    ChangeReader.head(row), file -> true, Optional::of, true));
+                                    ChangeReader.head(row),
+                                    file -> true,
+                                    UnaryOperator.identity(),
+                                    true));
                     return true;
                 },
                 after,
@@ -139,12 +189,14 @@ final class ChangeSearch {
     /** See {@link HistoryView#unsearched}. */
     static Optional<String> unsearched(DerivedDatabase database, ChangeQuery query)
             throws IOException {
-        if (!query.isBySetting() && query.kinds().isEmpty()) {
+        boolean isOfObjects = query.subject() instanceof Subject.OfObjects;
+        if (!query.isBySetting() && query.kinds().isEmpty() && !isOfObjects) {
             return Optional.empty(); // the listing has such changes, as those of files
         }
         Set<Long> changes = new HashSet<>();
         SortedSet<String> paths = new TreeSet<>();
-        List<Subject> subjects = new ArrayList<>(List.of(query.subject()));
+        List<Subject> subjects =
+                new ArrayList<>(List.of(isOfObjects ? Subject.OfPath.EVERYTHING : query.subject()));
         if (query.subject() instanceof Subject.OfGuest) {
             Subject.OfGuest.SHARED_FILES.forEach(file -> subjects.add(new Subject.OfPath(file)));
         }
@@ -205,7 +257,7 @@ final class ChangeSearch {
         return from.change(
                 head,
                 file -> mayBeWanted(head, file),
-                file -> narrowed(head, file),
+                change -> searched(change.narrowed(file -> narrowed(head, file))),
                 query.isBySetting());
     }
 
@@ -229,6 +281,12 @@ final class ChangeSearch {
     private void selectSubject() throws IOException {
         if (query.subject() instanceof Subject.OfGuest of) {
             selectGuest(of.guest());
+            return;
+        }
+        if (query.subject() instanceof Subject.OfObjects of) {
+            whereIdIn(
+                    OF_OBJECTS + "o.id IN (SELECT value FROM json_each(?)) UNION " + OF_ENTRIES,
+                    of.ids().toString());
             return;
         }
         String path = query.subject().path();
@@ -331,8 +389,10 @@ final class ChangeSearch {
         if (isByIds) {
             return; // the few changes of the subject are narrowed faster
         }
-        if (query.search().isPresent()) {
-            selectSearched();
+        for (String pattern : search.map(RowSearch::patterns).orElse(List.of())) {
+            if (!isByIds) {
+                selectSearched(pattern);
+            }
         }
         if (query.setting().isPresent() && !isByIds) {
             selectEdits(query.setting().get().replace('*', '%'));
@@ -340,33 +400,23 @@ final class ChangeSearch {
     }
 
     /** With many matches each change is narrowed in its turn, which soon finds a page of them. */
-    private void selectSearched() throws IOException {
+    private void selectSearched(String pattern) throws IOException {
+        String word = pattern.substring(1, pattern.length() - 1);
+        Pattern name = Pattern.compile("(?i)" + Pattern.quote(word).replace("%", "\\E.*\\Q"));
+        AuthorText names = new AuthorText();
         List<Long> ids =
                 database.list(
-                        """
-                        SELECT s.change FROM texts t CROSS JOIN facts f ON f.value = t.id
-                        CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE coalesce(t.text LIKE ?1, 1)
-                        UNION ALL %s o.kind || ' ' || o.name LIKE ?1
-                        UNION ALL SELECT change FROM edits WHERE key IN (SELECT id FROM keys WHERE name LIKE ?1)
-                        UNION ALL SELECT change FROM files WHERE path IN (
-                            SELECT id FROM paths WHERE path GLOB 'priv/*' OR 'file ' || path LIKE ?1)
-                        UNION ALL SELECT id FROM change_log WHERE ?4 AND client LIKE ?1
-                        UNION ALL SELECT change FROM steps WHERE name = ?2 LIMIT ?3\
-                        """
-                                .formatted(OF_OBJECTS),
+                        WITH_PATTERN,
                         row -> row.number(1),
-                        searchPattern(),
-                        query.search().flatMap(ChangeName::parse).map(ChangeName::code).orElse(-1L),
-                        IDS_MAX,
-                        query.scope() == Scope.VALUES_AND_CLIENTS ? 1 : 0);
+                        pattern,
+                        ChangeName.parse(word).map(ChangeName::code).orElse(-1L),
+                        authors(by -> name.matcher(names.forPeople(by)).find()).toString(),
+                        authors(by -> !by.isKnown()).toString(),
+                        word.matches("[0-9a-f-]{8,}") ? 1 : 0,
+                        IDS_MAX);
         if (ids.size() < IDS_MAX) {
             whereIdIn("SELECT value FROM json_each(?)", ids.toString());
         }
-    }
-
-    /** LIKE ignores the case of ASCII letters only. Others are left to Java, as are long values. */
-    private String searchPattern() {
-        return "%" + query.search().orElseThrow().replaceAll("[^ -~]", "_") + "%";
     }
 
     /**
@@ -392,10 +442,12 @@ final class ChangeSearch {
     }
 
     private void selectAuthors() throws IOException {
-        if (query.filter().by().isEmpty()) {
-            return;
+        if (query.filter().by().isPresent()) {
+            where("c.author IN " + list(authors(query.filter().selection().by())));
         }
-        Predicate<Author> isWanted = query.filter().selection().by();
+    }
+
+    private List<Long> authors(Predicate<Author> isWanted) throws IOException {
         List<Long> ids = new ArrayList<>();
         database.visit(
                 "SELECT id, uid, login_uid, program, api_user FROM authors",
@@ -413,7 +465,7 @@ final class ChangeSearch {
                     }
                     return true;
                 });
-        where("c.author IN " + list(ids));
+        return ids;
     }
 
     private void selectTime() throws IOException {
@@ -459,11 +511,15 @@ final class ChangeSearch {
     /** Whether a file is worth reading its objects. Those that depend on a guest tell more. */
     private boolean mayBeWanted(ChangeHead head, ChangedFile file) throws IOException {
         GuestPath guest = GuestPath.parse(file.path());
-        if (guest != null
-                && query.search().isPresent()
-                && !isSearched(head)
-                && !searchedObjects().contains(Long.toString(guest.id()))) {
-            return false;
+        if (guest != null && search.isPresent()) {
+            List<String> patterns = search.get().patterns(head, query.byline(head));
+            if (!patterns.isEmpty()
+                    && !searchedObjects(patterns.get(0)).contains(Long.toString(guest.id()))) {
+                return false;
+            }
+        }
+        if (query.subject() instanceof Subject.OfObjects of) {
+            return guest == null || of.owns(ObjectFile.keyOf(guest));
         }
         String path = query.subject().path();
         return query.subject() instanceof Subject.OfGuest of
@@ -473,21 +529,23 @@ final class ChangeSearch {
                                 .anyMatch(own -> own.startsWith(path) || isFormerName(own));
     }
 
-    /** The names of the objects that may have had the searched text. */
-    private Set<String> searchedObjects() throws IOException {
-        if (searchedObjects.isEmpty()) {
+    /** The names of the objects that may have had a searched pattern. */
+    private Set<String> searchedObjects(String pattern) throws IOException {
+        if (!searchedObjects.containsKey(pattern)) {
             List<String> names =
                     database.list(
                             """
                             SELECT DISTINCT o.name FROM texts t CROSS JOIN facts f ON f.value = t.id
                             CROSS JOIN objects o ON o.id = f.object WHERE coalesce(t.text LIKE ?1, 1)
-                            UNION SELECT name FROM objects WHERE kind || ' ' || name LIKE ?1\
+                            UNION SELECT name FROM objects WHERE kind || ' ' || name LIKE ?1
+                            UNION SELECT name FROM objects WHERE id IN (SELECT object FROM edits
+                                WHERE key IN (SELECT id FROM keys WHERE name LIKE ?1 OR section LIKE ?1))\
                             """,
                             row -> row.text(1),
-                            searchPattern());
-            searchedObjects = Optional.of(Set.copyOf(names));
+                            pattern);
+            searchedObjects.put(pattern, Set.copyOf(names));
         }
-        return searchedObjects.get();
+        return searchedObjects.get(pattern);
     }
 
     private boolean isFormerName(String path) {
@@ -500,9 +558,29 @@ final class ChangeSearch {
                         ? ofSubject(head, file)
                         : Optional.empty();
         if (!query.kinds().isEmpty()) {
-            part = part.flatMap(it -> ofKinds(head, it));
+            part = part.flatMap(it -> only(head, it, key -> query.kinds().contains(key.kind())));
         }
-        return query.isBySetting() ? part.flatMap(it -> ofSettings(head, it)) : part;
+        return setting.isPresent() ? part.flatMap(this::ofSetting) : part;
+    }
+
+    /** Keeps the objects that the search finds, each with all settings: its events need them. */
+    private Change searched(Change change) {
+        if (search.isEmpty()) {
+            return change;
+        }
+        ChangeHead head = change.head();
+        Set<ObjectKey> found =
+                search
+                        .get()
+                        .objectsIn(
+                                change,
+                                query.byline(head),
+                                query.withQuiet() || setting.isPresent())
+                        .stream()
+                        .map(ChangedObject::key)
+                        .collect(Collectors.toSet());
+        return change.narrowed(
+                file -> only(head, file, key -> found.contains(key.withSection(""))));
     }
 
     private Optional<ChangedFile> ofSubject(ChangeHead head, ChangedFile file) {
@@ -514,6 +592,9 @@ final class ChangeSearch {
                                     .filter(object ->
                                             DependentObjects.belongsTo(of.guest().key(), object))
                                     .toList());
+        }
+        if (query.subject() instanceof Subject.OfObjects of) {
+            return file.isDirectory() ? Optional.empty() : only(head, file, of::owns);
         }
         String subject = query.subject().path();
         for (String path : file.paths()) {
@@ -527,8 +608,8 @@ final class ChangeSearch {
         return Optional.empty();
     }
 
-    private Optional<ChangedFile> ofKinds(ChangeHead head, ChangedFile file) {
-        Predicate<ObjectKey> isWanted = key -> query.kinds().contains(key.kind());
+    private static Optional<ChangedFile> only(
+            ChangeHead head, ChangedFile file, Predicate<ObjectKey> isWanted) {
         List<ObjectChange> objects =
                 file.objects().stream().filter(it -> isWanted.test(it.key())).toList();
         if (file.objects().isEmpty()) {
@@ -557,85 +638,18 @@ final class ChangeSearch {
         return isKept ? Optional.of(part) : Optional.empty();
     }
 
-    private Optional<ChangedFile> ofSettings(ChangeHead head, ChangedFile file) {
-        Predicate<ObjectKey> isNamed = key -> isSearched(head) || isSearched(key.withSection(""));
-        if (file.objects().isEmpty() && setting.isEmpty() && !file.isDirectory()) {
-            return standingFor(head, file, isNamed);
-        }
+    private Optional<ChangedFile> ofSetting(ChangedFile file) {
+        Predicate<String> isNamed = setting.orElseThrow().asMatchPredicate();
         List<ObjectChange> objects = new ArrayList<>();
         for (ObjectChange object : file.objects()) {
-            boolean isWhole = query.search().isEmpty() || isNamed.test(object.key());
             List<SettingChange> settings =
-                    object.settings().stream()
-                            .filter(it ->
-                                    setting.isEmpty()
-                                            || it.names()
-                                                    .anyMatch(setting.get().asMatchPredicate()))
-                            .filter(it -> isWhole || isSearched(object.key().kind(), it))
-                            .toList();
+                    object.settings().stream().filter(it -> it.names().anyMatch(isNamed)).toList();
             // A snapshot repeats all settings of its guest, and changes none.
-            boolean isCopy = object.key().isSnapshot() && query.search().isEmpty();
-            if ((!settings.isEmpty() || (isWhole && setting.isEmpty())) && !isCopy) {
+            boolean isCopy = object.key().isSnapshot() && search.isEmpty();
+            if (!settings.isEmpty() && !isCopy) {
                 objects.add(new ObjectChange(object.key(), object.effect(), settings));
             }
         }
         return file.withOnly(objects);
-    }
-
-    /** Whether the search is for a change as a whole. */
-    private boolean isSearched(ChangeHead head) {
-        String text = query.search().orElse("");
-        return query.scope() != Scope.OBJECT_NAMES
-                && (text.equals(head.label())
-                        || (query.scope() == Scope.VALUES_AND_CLIENTS
-                                && LateAuthor.isClientFound(head.client(), text)));
-    }
-
-    private boolean isSearched(ObjectKey key) {
-        return query.scope() == Scope.OBJECT_NAMES
-                ? isCalled(key, query.search().orElseThrow())
-                : isSearched(key.toString());
-    }
-
-    /**
-     * The name of a permission is its path and its holder; that of a token begins with its user.
-     */
-    private static boolean isCalled(ObjectKey key, String word) {
-        return key.toString().equals(word)
-                || key.name().equals(word)
-                || Stream.of(key.name().split(" ", -1))
-                        .anyMatch(part ->
-                                part.equals(word)
-                                        || part.equals("@" + word)
-                                        || part.startsWith(word + "!"));
-    }
-
-    /** See {@link HistoryView#hasObject}. */
-    static boolean hasObject(DerivedDatabase database, String word) throws IOException {
-        return database
-                .list(
-                        "SELECT kind, name FROM objects WHERE kind != 'file' AND instr(kind || ' ' || name, ?)",
-                        row ->
-                                new ObjectKey(
-                                        ObjectKind.ofLabel(row.text(1)).orElseThrow(), row.text(2)),
-                        word)
-                .stream()
-                .anyMatch(key -> isCalled(key, word));
-    }
-
-    private boolean isSearched(ObjectKind kind, SettingChange change) {
-        if (query.scope() == Scope.OBJECT_NAMES) {
-            return false;
-        }
-        return (kind == ObjectKind.PERMISSION && isSearched(change.name()))
-                || Stream.concat(change.added().stream(), change.removed().stream())
-                        .anyMatch(this::isSearched);
-    }
-
-    private boolean isSearched(String text) {
-        return query.search()
-                .filter(part ->
-                        text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT)))
-                .isPresent();
     }
 }

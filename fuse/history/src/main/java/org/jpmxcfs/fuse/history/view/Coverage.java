@@ -222,9 +222,21 @@ public final class Coverage {
 
     /** What a query could not search, as a sentence; empty if its period has no gap. */
     public Optional<String> caveat(ChangeQuery query) {
-        return Optional.of(gaps(query))
-                .filter(found -> !found.isEmpty())
-                .map(found -> "changes were " + words(found, ZoneId.systemDefault()));
+        ZoneId zone = ZoneId.systemDefault();
+        List<String> parts = new ArrayList<>();
+        for (List<Gap> group : folded(gaps(query))) {
+            if (group.get(0).isStart()) {
+                long millis = group.get(group.size() - 1).toMillis;
+                parts.add("begins at " + TimeText.withZone(millis, zone));
+            } else if (group.size() == 1) {
+                parts.add("has a gap " + span(group, zone));
+            } else {
+                parts.add("has %d gaps, which 'history --all' lists".formatted(group.size()));
+            }
+        }
+        return parts.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the history " + String.join(" and ", parts));
     }
 
     /** All gaps, the oldest first. */

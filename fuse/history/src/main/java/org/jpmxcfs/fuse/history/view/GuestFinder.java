@@ -12,11 +12,13 @@ import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
 
-/** Finds guests by what people call them. The only place that does, for all commands. */
+/** Finds guests and other objects by what people call them, for all commands and routes. */
 public final class GuestFinder {
     /** An id alone, as HA writes it, or as the name of the file on whichever node. */
     private static final Pattern ID =
@@ -70,6 +72,74 @@ public final class GuestFinder {
         Optional<GuestLife> guest =
                 GuestPath.parse(path) == null ? Optional.empty() : find(path, index);
         return guest.isPresent() ? new Subject.OfGuest(guest.get()) : subject(word, path, index);
+    }
+
+    /** The past and present objects with a name, for a word that is no guest and no path. */
+    public Optional<Subject> objects(String word) throws IOException {
+        record Found(long id, ObjectKey key, String file) {}
+        List<Found> similar =
+                database.list(
+                        "SELECT id, kind, name, path FROM objects WHERE kind != 'file' AND instr(kind || ' ' || name, ?)",
+                        row ->
+                                new Found(
+                                        row.number(1),
+                                        new ObjectKey(
+                                                ObjectKind.ofLabel(row.text(2)).orElseThrow(),
+                                                row.text(3)),
+                                        row.text(4)),
+                        word);
+        List<Found> called =
+                similar.stream().filter(it -> Subject.OfObjects.isCalled(it.key, word)).toList();
+        return called.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Subject.OfObjects(
+                                word,
+                                called.stream().map(Found::id).toList(),
+                                called.stream().map(Found::file).collect(Collectors.toSet())));
+    }
+
+    /**
+     * The same for the name of a user without its realm.
+     *
+     * @throws UserException if several realms have such a user
+     */
+    public Optional<Subject> user(String word) throws IOException {
+        List<String> users =
+                database.list(
+                        "SELECT name FROM objects WHERE kind = 'user' AND name > ?1 || '@' AND name < ?1 || 'A' ORDER BY name",
+                        row -> row.text(1),
+                        word);
+        if (users.size() > 1) {
+            throw new UserException(
+                    Printable.line(
+                            "%s is the name of several users: %s; give one with its realm"
+                                    .formatted(word, String.join(", ", users))));
+        }
+        return users.isEmpty() ? Optional.empty() : objects(users.get(0));
+    }
+
+    /**
+     * What a guest has had beside its configuration from one entry to another, such as {@code
+     * firewall and permissions}; empty if nothing.
+     */
+    public Optional<String> otherParts(GuestLife guest, long first, long last) throws IOException {
+        List<String> parts =
+                database.list(
+                        """
+                        SELECT DISTINCT CASE o.kind WHEN 'ha' THEN 'HA resource'
+                            WHEN 'permission' THEN 'permissions' ELSE 'firewall' END
+                        FROM objects o WHERE %s AND o.id != ? AND EXISTS (
+                            SELECT 1 FROM facts WHERE object = o.id AND until > ? AND since <= ?)
+                        ORDER BY o.kind\
+                        """
+                                .formatted(allParts(guest)),
+                        row -> row.text(1),
+                        guest.life(),
+                        first,
+                        last);
+        return Optional.of(String.join(", ", parts).replaceFirst(", ([^,]+)$", " and $1"))
+                .filter(text -> !text.isEmpty());
     }
 
     /**
@@ -128,6 +198,12 @@ public final class GuestFinder {
             SELECT id FROM objects WHERE name > '/vms/%1$s ' AND name < '/vms/%1$s!')\
         """
                 .formatted(guest.path().id());
+    }
+
+    /** The same for all four parts. */
+    static String allParts(GuestLife guest) {
+        return "(o.id = %s OR (o.name = '%s' AND o.kind = 'guest-firewall') OR %s)"
+                .formatted(guest.life(), guest.path().id(), sharedParts(guest));
     }
 
     private List<GuestLife> everNamed(String name) throws IOException {

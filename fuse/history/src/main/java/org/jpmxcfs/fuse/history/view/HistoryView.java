@@ -396,11 +396,6 @@ public final class HistoryView implements AutoCloseable {
                 countMax);
     }
 
-    /** Whether {@link ChangeQuery.Scope#OBJECT_NAMES} has a past or present object for a word. */
-    public boolean hasObject(String word) throws IOException {
-        return ChangeSearch.hasObject(database, word);
-    }
-
     public GuestFinder guests() {
         return new GuestFinder(database);
     }

@@ -3,6 +3,8 @@ package org.jpmxcfs.fuse.history.view;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.NotThereException;
@@ -17,7 +19,7 @@ import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.GuestPath;
 
-/** What a command is about: a path, or a guest. {@link GuestFinder#subject} finds it. */
+/** What a command is about: a path, a guest, or other objects. {@link GuestFinder} finds it. */
 public sealed interface Subject {
 
     /** Its present or last path in the tree; empty for the whole tree. */
@@ -49,6 +51,46 @@ public sealed interface Subject {
             return new PastFiles(past.timeline(), progress)
                     .underAnyName(path, index)
                     .orElseThrow(() -> PastState.notThere(path, index));
+        }
+    }
+
+    /**
+     * The objects with a name. A user or group has its permissions, and a user its tokens.
+     *
+     * @param ids their rows in the view
+     * @param files that define them
+     */
+    record OfObjects(String name, List<Long> ids, Set<String> files) implements Subject {
+        /** No file has it. */
+        @Override
+        public String path() {
+            return name;
+        }
+
+        @Override
+        public PathVersion at(OpenPast past, long index, ProgressListener progress)
+                throws IOException {
+            throw PastState.notThere(name, index);
+        }
+
+        @Override
+        public boolean includes(String file) {
+            return files.contains(file);
+        }
+
+        public boolean owns(ObjectKey key) {
+            return isCalled(key, name);
+        }
+
+        /** A permission is named by its path and its holder; a token begins with its user. */
+        static boolean isCalled(ObjectKey key, String word) {
+            return key.withSection("").toString().equals(word)
+                    || key.name().equals(word)
+                    || Stream.of(key.name().split(" ", -1))
+                            .anyMatch(part ->
+                                    part.equals(word)
+                                            || part.equals("@" + word)
+                                            || part.startsWith(word + "!"));
         }
     }
 
