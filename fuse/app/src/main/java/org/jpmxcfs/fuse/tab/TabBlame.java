@@ -16,7 +16,7 @@ import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /**
- * The present settings of a guest and its firewall, each with the change that set it.
+ * The present settings of a guest that the user may read, each with the change that set it.
  *
  * @param source the node whose history it is
  */
@@ -44,10 +44,13 @@ public record TabBlame(String source, List<Line> settings) {
         Subject subject = new Subject.OfGuest(guest);
         List<Line> lines = new ArrayList<>();
         for (Blame blame : view.blame(subject)) {
-            if (blame.isInternal() || TabRows.isBookkeeping(blame.key(), blame.setting())) {
+            boolean isInOwnFile = blame.key().kind().isGuest() || blame.key().kind().isFirewall();
+            if (blame.isInternal()
+                    || TabRows.isBookkeeping(blame.key(), blame.setting())
+                    || !(isInOwnFile || allowed.mayRead(blame.key()))) {
                 continue;
             }
-            // A firewall may be left over from an earlier guest with the same id.
+            // A firewall or permission may be left over from an earlier guest with the same id.
             Optional<ChangeHead> head =
                     blame.setBy().filter(change -> change.number() >= guest.firstIndex());
             String value = Disclosure.TAB.of(blame.key().kind(), blame.setting(), blame.value());

@@ -153,18 +153,19 @@ class SettingsCommandsTest {
     void shouldBlameEachSetting() throws IOException {
         assertEquals(
                 """
-                CHANGE  ID        TIME        BY                        SETTING      VALUE
-                     6  jwsqgtgg  2024-11-22  terraform@pve!production  cipassword   **********
-                     6  jwsqgtgg  2024-11-22  terraform@pve!production  description  =HYPERLINK("x")
-                    21  ftbnrjjm  2024-11-22  ops@pve                   lock         backup
-                    15  fkgzjrpn  2024-11-22  ops@pve                   memory       512
-                     6  jwsqgtgg  2024-11-22  terraform@pve!production  name         db
-                    15  fkgzjrpn  2024-11-22  ops@pve                   net0         virtio=BC:24:11:00:00:01,bridge=vmbr2,tag=7
-                     6  jwsqgtgg  2024-11-22  terraform@pve!production  scsi0        nas:vm-103-disk-0,size=1.5G
-                    24  jjjzpxkb  2024-11-22  ops@pve                   node         node2
+                CHANGE  ID        TIME        BY                        SETTING                    VALUE
+                     6  jwsqgtgg  2024-11-22  terraform@pve!production  cipassword                 **********
+                     6  jwsqgtgg  2024-11-22  terraform@pve!production  description                =HYPERLINK("x")
+                    21  ftbnrjjm  2024-11-22  ops@pve                   lock                       backup
+                    15  fkgzjrpn  2024-11-22  ops@pve                   memory                     512
+                     6  jwsqgtgg  2024-11-22  terraform@pve!production  name                       db
+                    15  fkgzjrpn  2024-11-22  ops@pve                   net0                       virtio=BC:24:11:00:00:01,bridge=vmbr2,tag=7
+                     6  jwsqgtgg  2024-11-22  terraform@pve!production  scsi0                      nas:vm-103-disk-0,size=1.5G
+                    24  jjjzpxkb  2024-11-22  ops@pve                   node                       node2
+                    12  rqcxhvdb  2024-11-22  terraform@pve!production  permission @ops PVEVMUser  propagate
                 """,
                 run("blame", "103").out());
-        assertTrue(run("blame", "db", "--at=14").out().contains("memory       4096"));
+        assertTrue(run("blame", "db", "--at=14").out().contains("memory                     4096"));
         assertEquals(9, json("blame", "storage.cfg", "--json").at("/change/index").asInt());
         assertEquals(1, run("blame", "nobody").status());
     }

@@ -183,6 +183,28 @@ class TabFilterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/=, cores;node",
+        "/=Sys.Audit, cores;node;ha state;ha type",
+        "/access=Sys.Audit, cores;node;permission carol@pve PVEVMUser"
+    })
+    void shouldBlameOnlyThePartsOfAGuestThatTheUserMayRead(String privilege, String names)
+            throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            node.save("alice@pve", TabStory.WEB, "cores: 1\n");
+            node.save("alice@pve", "ha/resources.cfg", "vm: 100\n\tstate started\n");
+            node.save("alice@pve", "user.cfg", "acl:1:/vms/100:carol@pve:PVEVMUser:\n");
+            TabUser user = TabStory.user("bob@pve", privilege + " /vms/100=VM.Audit");
+
+            List<TabBlame.Line> lines = node.tab().blame(user, 100).settings();
+
+            assertEquals(
+                    List.of(names.split(";", -1)),
+                    lines.stream().map(TabBlame.Line::name).toList());
+        }
+    }
+
     private static TabQuery searching(String words, boolean isMarked) {
         return new TabQuery(0, "", "", "", 0, 0, 0, false, 50, words, List.of(), isMarked);
     }

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.history.change.ValueText;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
+import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
@@ -31,17 +32,21 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "blame",
         description = {
-            "Show who set each setting of a guest or a file, and when.",
-            "A guest is shown with its firewall, and a destroyed one as it last"
+            "Show who set or removed each setting of a guest, object or file.",
+            "A guest is shown with its firewall, HA resource and permissions, and a destroyed one as it last"
                     + " was. No change is shown for a setting that is older than the history."
         },
         footer = {
             "  jpmxcfs blame 103",
             "  jpmxcfs blame db --at=yesterday",
+            "  jpmxcfs blame carol@pve",
             "  jpmxcfs blame firewall/cluster.fw"
         })
 public final class BlameCommand extends PrintingCommand implements ReadingCommand {
-    @Parameters(paramLabel = "GUEST|PATH", description = NodeHistory.FORMS + ".")
+    @Parameters(
+            paramLabel = "GUEST|PATH",
+            description =
+                    NodeHistory.FORMS + "; or the name of a user, a storage or another object.")
     private String word;
 
     @Mixin private NodeDirOption dataDir;
@@ -57,64 +62,89 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
 
     @Mixin private JsonOption json;
 
-    private record Settings(Subject subject, List<Blame> all, List<String> warnings) {}
+    @Option(
+            names = "--removed",
+            description = "With --json: also print the removed settings, with the value null.")
+    private boolean withRemoved;
+
+    private record Settings(
+            Subject subject, List<Blame> present, List<Blame> removed, List<String> warnings) {}
 
     @Override
     protected void run() throws IOException {
+        requireBeside("--removed", "--json");
         TreePath path = TreePath.of(word);
         Settings settings =
                 NodeHistory.read(
                         dataDir.withJournalOf(path), reading(), history -> read(history, path));
         Subject subject = settings.subject();
-        List<Blame> all = settings.all();
         settings.warnings().forEach(this::note);
-        if (all.isEmpty()) {
+        if (settings.present().isEmpty() && settings.removed().isEmpty()) {
             throw new UserException(
-                    "%s is no guest and no file with settings%s; 'jpmxcfs history -p' shows the changes of any file"
+                    "%s is no guest, object or file with settings%s; 'jpmxcfs history -p' shows the changes of any file"
                             .formatted(Printable.line(word), at == null ? "" : " at that moment"));
         }
-        List<Blame> shown = all.stream().filter(one -> isAll || !one.isInternal()).toList();
+        List<Blame> shown =
+                settings.present().stream().filter(one -> isAll || !one.isInternal()).toList();
         if (json.isWanted()) {
             shown.forEach(one -> json.print(ChangeJson.of(one), settings.warnings()));
+            settings.removed()
+                    .forEach(one -> json.print(ChangeJson.ofRemoved(one), settings.warnings()));
             return;
         }
         if (subject instanceof Subject.OfGuest of && of.guest().isDestroyed() && at == null) {
             note(Printable.line(of.guest() + " was destroyed; these were its last settings"));
         }
-        print(shown, subject);
+        TextTable table = new TextTable("CHANGE", "ID", "TIME", "BY", "SETTING", "VALUE");
+        for (Blame one : shown) {
+            table.add(row(one, subject, one.isWhole() ? "(created)" : valueOf(one)));
+        }
+        for (Blame one : settings.removed()) {
+            String was = one.isWhole() ? "" : "; was " + valueOf(one);
+            table.add(row(one, subject, "(removed" + was + ")"));
+        }
+        table.print(out);
     }
 
     private Settings read(HistoryReader history, TreePath path) throws IOException {
         Optional<PastMoment> moment = history.locate(Optional.ofNullable(at));
         OptionalLong index = PastMoment.indexOf(moment);
-        Subject subject = history.view().guests().guestOrPath(word, path.name(), index);
-        List<Blame> all = history.blame(subject, index);
-        if (all.isEmpty()) {
+        GuestFinder finder = history.view().guests();
+        Subject subject = finder.guestOrPath(word, path.name(), index);
+        List<Blame> present = history.blame(subject, index);
+        if (present.isEmpty() && !history.knows(subject)) {
+            Optional<Subject> objects = finder.objects(word);
+            subject = objects.isPresent() ? objects.get() : finder.user(word).orElse(subject);
+            present = history.blame(subject, index);
+        }
+        List<Blame> removed =
+                withRemoved || !json.isWanted()
+                        ? history.view().removed(subject, index)
+                        : List.of();
+        if (present.isEmpty() && subject instanceof Subject.OfPath) {
             history.suggestLongerPaths(subject);
         }
-        return new Settings(subject, all, history.warningsOfSettings(subject, moment, any -> true));
+        return new Settings(
+                subject,
+                present,
+                removed,
+                history.warningsOfSettings(subject, moment, any -> true));
     }
 
-    private void print(List<Blame> all, Subject subject) {
-        TextTable table = new TextTable("CHANGE", "ID", "TIME", "BY", "SETTING", "VALUE");
-        for (Blame one : all) {
-            table.add(
-                    List.of(
-                            one.setBy().map(head -> Long.toString(head.number())).orElse("-"),
-                            one.setBy().map(HistoryOutput::name).orElse("-"),
-                            one.setBy().map(HistoryOutput::time).orElse("-"),
-                            one.setBy().map(HistoryOutput::author).orElse("-"),
-                            Printable.line(one.label(subject)),
-                            ValueText.WHOLE.of(
-                                            Escapes.readable(
-                                                    one.key().kind(), one.setting(), one.value()))
-                                    + one.appliedBy()
-                                            .map(head ->
-                                                    "  (applied by "
-                                                            + HistoryOutput.author(head)
-                                                            + ")")
-                                            .orElse("")));
-        }
-        table.print(out);
+    private static String valueOf(Blame one) {
+        return ValueText.WHOLE.of(Escapes.readable(one.key().kind(), one.setting(), one.value()));
+    }
+
+    private static List<String> row(Blame one, Subject subject, String value) {
+        return List.of(
+                one.setBy().map(head -> Long.toString(head.number())).orElse("-"),
+                one.setBy().map(HistoryOutput::name).orElse("-"),
+                one.setBy().map(HistoryOutput::time).orElse("-"),
+                one.setBy().map(HistoryOutput::author).orElse("-"),
+                Printable.line(one.label(subject)),
+                value
+                        + one.appliedBy()
+                                .map(head -> "  (applied by " + HistoryOutput.author(head) + ")")
+                                .orElse(""));
     }
 }

@@ -48,7 +48,10 @@ record ViewEndpoints(ApiContext context) {
                         request::maySee);
         ChangeQuery query =
                 new ChangeQuery(
-                        guest(request, view, OptionalLong.empty())
+                        guest(
+                                        request,
+                                        history,
+                                        view.changeAt(history.resolve(request.moment("until"))))
                                 .orElse(new Subject.OfPath(request.path())),
                         filter,
                         request.text("setting", TEXT_LENGTH_MAX),
@@ -89,13 +92,17 @@ record ViewEndpoints(ApiContext context) {
         String path = request.path();
         HistoryView view = history.view();
         OptionalLong index = view.changeAt(history.bound(request.moment("at")));
-        Optional<Subject> guest = guest(request, view, index);
+        Optional<Subject> guest = guest(request, history, index);
         if (guest.isEmpty() && path.isEmpty()) {
             throw Problem.of(400, "give a guest or a path");
         }
         Subject subject =
                 guest.isPresent() ? guest.get() : view.guests().guestOrPath("", path, index);
         ObjectNode answer = json(subject, history.blame(subject, index));
+        ArrayNode removed = answer.putArray("removed");
+        for (Blame blame : view.removed(subject, index)) {
+            removed.add(forPage(ChangeJson.ofRemoved(blame), blame, subject));
+        }
         return ApiJson.answer(StatusJson.withWarnings(answer, warnings(request, history, subject)));
     }
 
@@ -120,16 +127,17 @@ record ViewEndpoints(ApiContext context) {
         }
         ArrayNode settings = answer.putArray("settings");
         for (Blame blame : all) {
-            ObjectNode setting =
-                    ChangeJson.of(blame)
-                            .put("label", blame.label(subject))
-                            .put("internal", blame.isInternal());
-            blame.setBy().ifPresent(head -> withAuthor(setting.withObjectProperty("change"), head));
-            blame.appliedBy()
-                    .ifPresent(head -> withAuthor(setting.withObjectProperty("appliedBy"), head));
-            settings.add(setting);
+            settings.add(forPage(ChangeJson.of(blame), blame, subject));
         }
         return answer;
+    }
+
+    private static ObjectNode forPage(ObjectNode setting, Blame blame, Subject subject) {
+        setting.put("label", blame.label(subject)).put("internal", blame.isInternal());
+        blame.setBy().ifPresent(head -> withAuthor(setting.withObjectProperty("change"), head));
+        blame.appliedBy()
+                .ifPresent(head -> withAuthor(setting.withObjectProperty("appliedBy"), head));
+        return setting;
     }
 
     /** The earlier of {@code until} and the end of the requested page. */
@@ -145,7 +153,7 @@ record ViewEndpoints(ApiContext context) {
     }
 
     /** The guest that a request names; empty if it names none. */
-    private static Optional<Subject> guest(ApiRequest request, HistoryView view, OptionalLong index)
+    static Optional<Subject> guest(ApiRequest request, HistoryReader history, OptionalLong index)
             throws IOException {
         Optional<String> word = request.text("guest", TEXT_LENGTH_MAX);
         if (word.isEmpty()) {
@@ -156,7 +164,7 @@ record ViewEndpoints(ApiContext context) {
         }
         Optional<GuestLife> guest;
         try {
-            guest = view.guests().find(word.get(), index);
+            guest = history.view().guests().find(word.get(), index);
         } catch (UserException ambiguous) {
             throw Problem.of(400, ambiguous.getMessage());
         }

@@ -5,9 +5,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.Event;
@@ -15,7 +18,9 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.Retired;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
@@ -34,12 +39,39 @@ public record Blame(
         String value,
         Optional<ChangeHead> setBy,
         Optional<ChangeHead> appliedBy) {
+    /** The parts of a guest come in a fixed order, and an object before its settings. */
+    private static final String ORDER =
+            """
+            o.kind NOT IN ('vm', 'ct'), o.kind != 'guest-firewall', o.kind = 'permission', o.id,
+            k.section, k.name\
+            """;
+
+    /**
+     * For the edit {@code e} that removes the setting {@code k}: NULL unless the removal was
+     * pending, else the first change that listed the setting as to be deleted.
+     */
+    private static final String PENDING_REMOVAL =
+            """
+            (SELECT max(asked.change) FROM keys pending
+            CROSS JOIN edits applied ON applied.change = e.change AND applied.object = e.object
+                AND applied.key = pending.id
+            CROSS JOIN edits asked ON asked.key = pending.id AND asked.object = e.object
+            WHERE k.section = '' AND pending.section = 'pending' AND pending.name = 'delete'
+            AND asked.change < e.change AND %s AND %s AND NOT %s)\
+            """
+                    .formatted(lists("applied.old"), lists("asked.new"), lists("asked.old"));
+
     /** A row of the table {@code facts}, and the changes at its ends. */
     private record Fact(long value, long setBy, long openedBy, long closedBy) {}
 
     /** Whether it is of a snapshot, or one that Proxmox keeps for itself. */
     public boolean isInternal() {
         return key.isSnapshot() || key.section().startsWith("special:");
+    }
+
+    /** Whether it stands for an object or section as a whole, and has no value. */
+    public boolean isWhole() {
+        return setting.equals(ViewSchema.EXISTS);
     }
 
     /** The name of the setting, after as much as tells it from the others of a subject. */
@@ -50,26 +82,26 @@ public record Blame(
         if (key.kind() == ObjectKind.GUEST_FIREWALL && subject instanceof Subject.OfGuest) {
             return "firewall " + name;
         }
+        if (subject instanceof Subject.OfGuest && !key.kind().isGuest()) {
+            String holder = key.name().replaceFirst("^\\S+", ""); // without the guest's id
+            return (key.kind().label() + holder + " " + setting).strip();
+        }
         boolean isOnlyOne =
                 key.kind().isGuest()
                         || key.kind().isFirewall()
                         || key.kind() == ObjectKind.DATACENTER
                         || key.kind() == ObjectKind.NODE;
-        return isOnlyOne ? name : key + " " + setting;
+        return isOnlyOne && !name.isEmpty() ? name : (key + " " + setting).strip();
     }
 
-    /** The settings of a guest and its firewall, or of all objects of a file, after an entry. */
+    /**
+     * The settings of a subject after an entry. An object that is asked for by its name may have
+     * none, so it also has a line {@linkplain #isWhole for itself}.
+     */
     static List<Blame> of(DerivedDatabase database, Subject subject, long index)
             throws IOException {
-        String objects = "o.path = ?1";
-        Object which = subject.path();
-        if (subject instanceof Subject.OfGuest of) {
-            objects =
-                    """
-                    o.id IN (?1, (SELECT fw.id FROM objects guest JOIN objects fw USING (name)
-                        WHERE guest.id = ?1 AND fw.kind = 'guest-firewall'))\
-                    """;
-            which = of.guest().life();
+        if (subject instanceof Subject.OfGuest of && !of.guest().existsAt(index)) {
+            return List.of();
         }
         ChangeReader changes = new ChangeReader(database);
         List<Blame> all = new ArrayList<>();
@@ -81,10 +113,10 @@ public record Blame(
                     AND e.change = f.set_by AND e.object = f.object AND e.old = f.value AND e.new = 0)
                 FROM objects o CROSS JOIN facts f ON f.object = o.id
                 JOIN keys k ON k.id = f.key JOIN texts t ON t.id = f.value
-                WHERE %s AND f.since <= ?2 AND f.until > ?2 AND k.name != ?3 AND o.kind != 'file'
-                ORDER BY o.kind NOT IN ('vm', 'ct'), o.id, k.section, k.name\
+                WHERE %s AND f.since <= ?2 AND f.until > ?2 AND (?3 OR k.name != '') AND o.kind != 'file'
+                ORDER BY %s\
                 """
-                        .formatted(Texts.whole("t"), objects),
+                        .formatted(Texts.whole("t"), objectsOf(subject), ORDER),
                 row -> {
                     ObjectKind kind = ObjectKind.ofLabel(row.text(1)).orElseThrow();
                     ObjectKey key = new ObjectKey(kind, row.text(2), row.text(3));
@@ -122,11 +154,115 @@ public record Blame(
                     }
                     return true;
                 },
-                which,
+                subject.path(),
                 index,
-                ViewSchema.EXISTS,
+                subject instanceof Subject.OfObjects ? 1 : 0,
                 ObjectKey.PENDING);
         return all;
+    }
+
+    /**
+     * The settings that a subject has lost by an entry, each with its last value and with the
+     * change that removed it as {@link #setBy}. An object or section that is gone has only one line
+     * {@linkplain #isWhole for itself}. What Proxmox keeps or drops by itself is left out.
+     */
+    static List<Blame> ofRemoved(DerivedDatabase database, Subject subject, long index)
+            throws IOException {
+        LongPredicate isOwn =
+                subject instanceof Subject.OfGuest of ? of.guest()::existsAt : any -> true;
+        if (!isOwn.test(index)) {
+            return List.of();
+        }
+        ChangeReader changes = new ChangeReader(database);
+        Map<Long, List<Event.CleanedUp>> cleanups = new HashMap<>(); // by change
+        Set<ObjectKey> gone = new HashSet<>();
+        List<Blame> all = new ArrayList<>();
+        database.visit(
+                """
+                SELECT o.kind, o.name, k.section, k.name, %s, e.change, %s
+                FROM objects o CROSS JOIN facts f ON f.object = o.id CROSS JOIN keys k ON k.id = f.key
+                CROSS JOIN edits e ON e.key = f.key AND e.object = f.object AND e.change = (
+                    SELECT max(change) FROM edits WHERE key = f.key AND object = f.object AND change <= ?2)
+                CROSS JOIN texts t ON t.id = e.old
+                WHERE %s AND o.kind != 'file' AND e.new = 0 AND f.until <= ?2 AND NOT EXISTS (
+                    SELECT 1 FROM facts later WHERE later.object = f.object AND later.key = f.key
+                    AND later.until > f.until AND later.since <= ?2)
+                ORDER BY %s\
+                """
+                        .formatted(Texts.whole("t"), PENDING_REMOVAL, objectsOf(subject), ORDER),
+                row -> {
+                    ObjectKind kind = ObjectKind.ofLabel(row.text(1)).orElseThrow();
+                    ObjectKey key = new ObjectKey(kind, row.text(2), row.text(3));
+                    String setting = row.text(4);
+                    boolean wentWithObject =
+                            gone.contains(key) || gone.contains(key.withSection(""));
+                    if (setting.equals(ViewSchema.EXISTS)) {
+                        gone.add(key);
+                    }
+                    Optional<ChangeHead> writer = changes.head(row.number(6));
+                    if (wentWithObject
+                            || (kind.isGuest() && !key.section().isEmpty())
+                            || KnownSettings.of(kind, setting).is(SettingRow.Trait.STATE)
+                            || writer.filter(head -> isOwn.test(head.number())).isEmpty()
+                            || isDropped(changes, writer.get(), key, setting, cleanups)) {
+                        return true;
+                    }
+                    boolean wasPending = row.text(7) != null;
+                    Optional<ChangeHead> remover =
+                            wasPending ? changes.head(row.number(7)) : writer;
+                    ValueForm form = ValueForm.of(kind, setting);
+                    for (String value :
+                            form.hasLines() ? form.items(row.text(5)) : List.of(row.text(5))) {
+                        all.add(
+                                new Blame(
+                                        key,
+                                        setting,
+                                        value,
+                                        remover,
+                                        writer.filter(head -> wasPending)));
+                    }
+                    return true;
+                },
+                subject.path(),
+                index);
+        return all;
+    }
+
+    private static boolean isDropped(
+            ChangeReader changes,
+            ChangeHead writer,
+            ObjectKey key,
+            String setting,
+            Map<Long, List<Event.CleanedUp>> known)
+            throws IOException {
+        if (writer.madeBy() != ChangeOrigin.PROXMOX) {
+            return false;
+        }
+        if (!known.containsKey(writer.number())) {
+            known.put(writer.number(), changes.change(writer).cleanups());
+        }
+        return known.get(writer.number()).stream()
+                .map(Event.CleanedUp::dropped)
+                .filter(dropped -> dropped.key().equals(key))
+                .anyMatch(dropped ->
+                        dropped.effect() == ObjectChange.Effect.REMOVED
+                                || dropped.setting(setting).isPresent());
+    }
+
+    /** Whether the text with an id lists the setting {@code k}. An exclamation mark forces it. */
+    private static String lists(String id) {
+        return "EXISTS (SELECT 1 FROM texts WHERE id = %s AND ',' || text || ',' GLOB '*[,;! ]' || k.name || '[,; ]*')"
+                .formatted(id);
+    }
+
+    /** The condition on the table {@code objects o}; ?1 is the subject's path. */
+    private static String objectsOf(Subject subject) {
+        if (subject instanceof Subject.OfGuest of) {
+            return GuestFinder.allParts(of.guest());
+        }
+        return subject instanceof Subject.OfObjects of
+                ? "o.id IN (SELECT value FROM json_each('%s'))".formatted(of.ids())
+                : "o.path = ?1";
     }
 
     /** The change that chose a value: the one that wrote it, unless Proxmox did that by itself. */

@@ -48,6 +48,11 @@ public final class ChangeJson {
         return json;
     }
 
+    /** A setting that is gone has no value, so that no program takes it for a present one. */
+    public static ObjectNode ofRemoved(Blame blame) {
+        return of(blame).putNull("value").put("removed", true).put("lastValue", blame.value());
+    }
+
     public static ObjectNode of(ChangeHead head) {
         ObjectNode json =
                 JsonNodeFactory.instance

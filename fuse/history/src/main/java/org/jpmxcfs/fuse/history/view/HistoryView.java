@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.StoredHistory;
@@ -268,9 +269,14 @@ public final class HistoryView implements AutoCloseable {
     }
 
     private Optional<Change> change(long number, ChangeReader reader) throws IOException {
-        Optional<ChangeHead> head =
-                reader.head(database.number("SELECT change FROM steps WHERE entry = ?", number));
+        Optional<ChangeHead> head = head(number);
         return head.isPresent() ? Optional.of(reader.change(head.get())) : Optional.empty();
+    }
+
+    /** The change of which an entry is a step, without its files. */
+    public Optional<ChangeHead> head(long entry) throws IOException {
+        return new ChangeReader(database)
+                .head(database.number("SELECT change FROM steps WHERE entry = ?", entry));
     }
 
     /** The request of a change without its values, such as {@code PUT /access/acl}, if known. */
@@ -400,20 +406,30 @@ public final class HistoryView implements AutoCloseable {
         return new GuestFinder(database);
     }
 
-    /** The present settings of a guest or a file; of a destroyed guest, its last ones. */
+    /** The present settings of a subject; of a destroyed guest, its last ones. */
     public List<Blame> blame(Subject subject) throws IOException {
-        long index = ViewSchema.OPEN - 1;
-        if (subject instanceof Subject.OfGuest of && of.guest().isDestroyed()) {
-            long end = of.guest().endIndex().getAsLong();
-            long before = change(end).map(change -> change.head().firstIndex()).orElse(end) - 1;
-            index = Math.max(of.guest().firstIndex(), before);
-        }
-        return blame(subject, index);
+        return blame(subject, latestOf(subject));
     }
 
-    /** The settings of a guest or a file after an entry. */
+    /** The settings of a subject after an entry. */
     public List<Blame> blame(Subject subject, long index) throws IOException {
         return Blame.of(database, subject, index);
+    }
+
+    /** See {@link Blame#ofRemoved}; without an entry, at the moment of {@link #blame(Subject)}. */
+    public List<Blame> removed(Subject subject, OptionalLong index) throws IOException {
+        return Blame.ofRemoved(
+                database, subject, index.isPresent() ? index.getAsLong() : latestOf(subject));
+    }
+
+    private long latestOf(Subject subject) throws IOException {
+        if (subject instanceof Subject.OfGuest of && of.guest().isDestroyed()) {
+            List<GuestLife.Period> periods = of.guest().periods();
+            long end = of.guest().endIndex().getAsLong();
+            long before = head(end).map(ChangeHead::firstIndex).orElse(end) - 1;
+            return Math.max(periods.get(periods.size() - 1).firstIndex(), before);
+        }
+        return ViewSchema.OPEN - 1;
     }
 
     /**

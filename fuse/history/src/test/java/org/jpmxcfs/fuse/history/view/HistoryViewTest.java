@@ -419,13 +419,12 @@ class HistoryViewTest {
                 .write("firewall/103.fw", "[RULES]\nIN DROP\nOUT DROP\nIN SSH(ACCEPT)\n");
 
         try (HistoryView view = story.view()) {
-            List<String> all = blame(view, "db");
             assertEquals(
                     List.of(
                             "rules=IN DROP ann@pve",
                             "rules=OUT DROP bash",
                             "rules=IN SSH(ACCEPT) vim"),
-                    all.subList(all.size() - 3, all.size()));
+                    blame(view, "db").stream().filter(line -> line.startsWith("rules=")).toList());
         }
     }
 
