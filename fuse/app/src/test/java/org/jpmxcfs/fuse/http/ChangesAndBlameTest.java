@@ -136,6 +136,25 @@ class ChangesAndBlameTest {
     }
 
     @Test
+    void shouldTakeAGuestWithAllItsPartsInEachRoute() throws Exception {
+        long start = client.json("/changes").at("/changes/0/index").asLong();
+        write("user.cfg", "acl:1:/vms/103:carol@pve:PVEVMUser:\n");
+        write(GUEST, "name: db\ncores: 4\n");
+
+        JsonNode blame = client.json("/blame?guest=db");
+        JsonNode compared = client.json("/compare?guest=db&from=" + start);
+
+        assertTrue(client.json("/changes?guest=db").toString().contains("PVEVMUser granted"));
+        assertEquals(List.of(GUEST, "user.cfg"), compared.findValuesAsString("pathAfter"));
+        assertEquals(
+                List.of("cores", "name", "node", "permission carol@pve PVEVMUser"),
+                blame.get("settings").findValuesAsString("label"));
+        assertEquals(
+                List.of("cipassword", "memory"), blame.get("removed").findValuesAsString("label"));
+        assertFalse((blame.toString() + compared).contains("hunter"));
+    }
+
+    @Test
     void shouldRefuseWhatNamesNoSubject() throws Exception {
         assertEquals(404, client.get("/api/v1/changes?guest=nobody").statusCode());
         assertEquals(400, client.get("/api/v1/changes?guest=db&path=nodes").statusCode());

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         name = "diff",
         description = {
             "Compare two versions of a guest, a file or a directory.",
-            "Without --from: what the newest change of 'jpmxcfs history' did."
+            "Without --from: what the newest change of 'jpmxcfs history' did. A guest is compared with its firewall, HA resource and permissions."
         },
         footer = {
             "  jpmxcfs diff storage.cfg",

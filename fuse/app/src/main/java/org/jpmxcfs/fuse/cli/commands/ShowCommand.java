@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,7 +19,9 @@ import org.jpmxcfs.fuse.cli.text.LineWriter;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryReader.PastFile;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
@@ -58,10 +61,13 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
     /** The same for programs: a file has {@code text}, or {@code base64} if it is no UTF-8. */
     private record Shown(String path, long index, String text, String base64, List<String> names) {}
 
+    private Optional<String> leftOut = Optional.empty();
+
     @Override
     protected void run() throws IOException {
         PastFile found = read();
         found.warnings().forEach(this::note);
+        leftOut.ifPresent(this::note);
         if (json.isWanted()) {
             json.print(forPrograms(found), found.warnings());
         } else {
@@ -78,8 +84,9 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
                         history -> {
                             PastMoment moment = history.locate(at);
                             OptionalLong index = OptionalLong.of(moment.index());
-                            return history.fileAt(
-                                    history.subject(path, treePath.name(), index), moment);
+                            Subject subject = history.subject(path, treePath.name(), index);
+                            leftOut = partsBeside(subject, moment.index(), history);
+                            return history.fileAt(subject, moment);
                         });
         if (found.version().content().filter(RemovedContent::isIn).isPresent()) {
             throw new UserException(
@@ -87,6 +94,20 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
                             .formatted(Printable.path(treePath.name())));
         }
         return found;
+    }
+
+    /** A sentence on the parts of a guest that are in other files. */
+    private static Optional<String> partsBeside(Subject subject, long index, HistoryReader history)
+            throws IOException {
+        if (!(subject instanceof Subject.OfGuest of)) {
+            return Optional.empty();
+        }
+        return history.view()
+                .guests()
+                .otherParts(of.guest(), index, index)
+                .map(parts ->
+                        "this is the guest's configuration without its %s; 'jpmxcfs blame %d --at=%d' shows all"
+                                .formatted(parts, of.guest().path().id(), index));
     }
 
     private static Shown forPrograms(PastFile found) {

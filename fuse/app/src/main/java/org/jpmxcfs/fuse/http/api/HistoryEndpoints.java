@@ -123,9 +123,8 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
     }
 
     WebResponse compare(ApiRequest request) throws IOException {
-        record Result(Comparison compared, List<String> warnings) {}
+        record Result(Subject subject, Comparison compared, List<String> warnings) {}
         String path = request.path();
-        Subject subject = new Subject.OfPath(path);
         Optional<Moment> from = request.moment("from");
         Optional<Moment> to = request.moment("to");
         Predicate<String> isWanted = files(request, path);
@@ -134,13 +133,17 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
                 context.read(history -> {
                     Optional<PastMoment> end = history.locate(to);
                     Optional<PastMoment> start = history.locate(from);
+                    Subject subject =
+                            ViewEndpoints.guest(request, history, PastMoment.indexOf(end))
+                                    .orElse(new Subject.OfPath(path));
                     return new Result(
+                            subject,
                             history.compare(subject, start, end, isWanted, COMPARED_BYTES_MAX),
                             history.warnings(subject, start, end, request::maySee));
                 });
         Comparison compared = result.compared();
         if (withSecrets) {
-            request.logReading(path);
+            request.logReading(result.subject().path());
         }
         List<FileDifference> files =
                 compared.files().stream()

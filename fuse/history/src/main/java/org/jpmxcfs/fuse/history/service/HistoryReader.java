@@ -51,7 +51,6 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 import org.jpmxcfs.materializer.tree.Attributes;
-import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,14 +149,11 @@ public final class HistoryReader implements AutoCloseable {
         return moment.isEmpty() ? Optional.empty() : Optional.of(locate(moment.get()));
     }
 
-    /** Why a guest's configuration, a file or a directory may have been different at a moment. */
-    public List<String> warnings(Subject subject, PastMoment moment, Predicate<String> maySee)
-            throws IOException {
-        Optional<PathVersion> ofGuest =
-                subject instanceof Subject.OfGuest of && moment.isInGap()
-                        ? readPast(past -> of.guest().fileAt(past, moment.index(), progress))
-                        : Optional.empty();
-        return moment.warnings(ofGuest.map(PathVersion::path).orElse(subject.path()), maySee);
+    /** Why a subject may have been different at a moment. */
+    public List<String> warnings(Subject subject, PastMoment moment, Predicate<String> maySee) {
+        return subject instanceof Subject.OfPath
+                ? moment.warnings(subject.path(), maySee)
+                : moment.warningsOfFiles(subject::includes, maySee);
     }
 
     /** The same for both ends of a comparison. */
@@ -187,11 +183,7 @@ public final class HistoryReader implements AutoCloseable {
             return recording().warning().stream().toList();
         }
         PastMoment moment = at.get();
-        List<String> warnings =
-                new ArrayList<>(
-                        subject instanceof Subject.OfGuest
-                                ? moment.warningsOfFiles(subject::includes, maySee)
-                                : moment.warnings(subject.path(), maySee));
+        List<String> warnings = new ArrayList<>(warnings(subject, moment, maySee));
         for (String path : view().opaquePathsAt(moment.index())) {
             if (subject.includes(path) && maySee.test(path) && isRemoved(path, moment.index())) {
                 warnings.add(
@@ -353,7 +345,7 @@ public final class HistoryReader implements AutoCloseable {
         QueryViews.query(tables, sql, index, timeout, rows);
     }
 
-    /** The settings of a guest or a file after an entry; without one, the present or last ones. */
+    /** The settings of a subject after an entry; without one, the present or last ones. */
     public List<Blame> blame(Subject subject, OptionalLong index) throws IOException {
         return index.isPresent() ? view().blame(subject, index.getAsLong()) : view().blame(subject);
     }
@@ -387,7 +379,7 @@ public final class HistoryReader implements AutoCloseable {
     }
 
     /**
-     * The differences of a guest's configuration, or of the files at or below a path.
+     * The differences of a guest, or of the files at or below a path.
      *
      * @param from by default, the moment before the newest change
      * @param to by default, now
@@ -423,9 +415,9 @@ public final class HistoryReader implements AutoCloseable {
                                     bytesMax,
                                     progress));
         }
-        FileDifference file = readPast(past -> guest.guest().between(past, first, last, progress));
-        boolean isEqual = Arrays.equals(file.before(), file.after());
-        return new Comparison(first, last, isEqual ? List.of() : List.of(file), List.of());
+        HistoryView changes = view();
+        return readPast(
+                past -> new GuestComparison(changes, past, guest, progress).between(first, last));
     }
 
     /** What one change did to each of its files, without the steps of others in between. */
@@ -445,13 +437,12 @@ public final class HistoryReader implements AutoCloseable {
     /** The entry before the newest change up to {@code last}; {@code last} if there is none. */
     private long beforeNewestChange(Subject subject, Predicate<String> isWanted, long last)
             throws IOException {
-        Predicate<String> files =
-                subject instanceof Subject.OfGuest
-                        ? path -> GuestPath.parse(path) != null
-                        : isWanted;
         ChangeFilter filter =
                 new ChangeFilter(
-                        Optional.empty(), Optional.of(Moment.after(last)), Optional.empty(), files);
+                        Optional.empty(),
+                        Optional.of(Moment.after(last)),
+                        Optional.empty(),
+                        isWanted);
         return newestChanges(ChangeQuery.of(subject, filter), 1).stream()
                 .flatMap(change -> change.files().stream())
                 .mapToLong(ChangedFile::indexBefore)
