@@ -438,7 +438,10 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             }
             parts.add("changes without a known user are not searched");
         }
-        if (!query.withQuiet() && !history.newestChanges(query.includingQuiet(), 1).isEmpty()) {
+        // A search covers locks and generated files anyway.
+        if (search == null
+                && !query.withQuiet()
+                && !history.newestChanges(query.includingQuiet(), 1).isEmpty()) {
             parts.add("--all shows changes of locks, directories or runtime state");
         }
         listing.progress().clear();

@@ -66,6 +66,7 @@ public final class RowSearch {
      * The objects of a change that it finds.
      *
      * @param withQuiet whether a routine object is found by its row, and not only by its settings
+     *     or the name of its file
      */
     public List<ChangedObject> objectsIn(Change change, Byline by, boolean withQuiet) {
         return matches(change, by, withQuiet).stream()
@@ -125,7 +126,11 @@ public final class RowSearch {
         List<String> rest =
                 missingIn(by, Stream.of(row.object(), isListed ? row.what() : "", why(head)));
         if (rest.isEmpty()) {
-            return isListed ? Optional.of(new Match(object, row)) : Optional.empty();
+            boolean isNamedFile =
+                    object.sections().isEmpty()
+                            && !object.file().isDirectory()
+                            && missing(words, Stream.of(row.object())).isEmpty();
+            return isListed || isNamedFile ? Optional.of(new Match(object, row)) : Optional.empty();
         }
         if (!missing(rest, textsOf(object)).isEmpty()) {
             return Optional.empty();

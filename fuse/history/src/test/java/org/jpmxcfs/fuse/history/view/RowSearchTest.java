@@ -88,6 +88,7 @@ class RowSearchTest {
                 "headquarters renamed | alias office renamed to headquarters",
                 "admins 192.0.2.8     | ipset admins: member 192.0.2.7 -> 192.0.2.8",
                 "protection created   | created: protection set to 1",
+                "authkey.key          | file priv/authkey.key created",
                 "printers             | comment",
             })
     void shouldFindTheOneRowThatHasAllWords(String words, String what) throws IOException {
@@ -225,6 +226,7 @@ class RowSearchTest {
         request().edit("storage.cfg", "node1", name());
         request().save("storage.cfg", "pbs: vault\n");
         request().edit("jobs.cfg", "\tvmid", "\tcomment B%C3%BCro%3A printers\n\tvmid");
+        request().save("priv/authkey.key", "generated\n");
         request().save("sdn/.running-config", "{}");
         story.later(VIM).save("ceph.conf", "[global]\n");
         story.later(VIM).move("ceph.conf", name() + ".conf");
