@@ -64,7 +64,7 @@ class GapTest {
         node.begin(Outage.STOPPED_OBSERVER);
         node.save(100);
         String at = "--at=" + node.now();
-        node.write("user.cfg");
+        node.write("storage.cfg");
         node.catchUp();
 
         assertEquals("", run("blame", "101", at).err());

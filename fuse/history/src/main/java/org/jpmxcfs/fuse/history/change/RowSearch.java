@@ -31,10 +31,10 @@ public final class RowSearch {
             destroyed detached did directory disabled drive dropped enabled exist factor file
             firewall from granted group ha in its job joined kept key left login migrated more
             moved not nothing objects of on parent part password pending place privilege proxmox
-            reassigned regenerated removal removed renamed reordered resized restored retired
-            reverted revoked rights role rolled saved sdn second secret section set size snapshot
-            source ssh taken template the to token tree two-factor uid undo unknown user version
-            volume was with
+            reassigned regenerated removal removed renamed reordered resized resource restore
+            restored retired reverted revoked rights role rolled rule saved sdn second secret
+            section set size snapshot source ssh taken template the then to token tree two-factor
+            uid undo unknown user version volume was with
             """;
 
     /**

@@ -70,11 +70,13 @@ final class ChangeSearch {
      * Selects the changes whose rows may print the pattern ?1 of a {@link RowSearch}. Beside what a
      * change wrote, a row prints the name of its guest, the snapshot of a rollback, the value that
      * a pending one is to replace, and the ID (?2) of a change that it undid or that has made an
-     * entry of user.cfg invalid. ?3 are the authors with the pattern, and ?4 the unknown ones.
+     * entry of user.cfg invalid. ?3 are the authors with the pattern, and ?4 the unknown ones. ?5
+     * is whether it may be a uid, or the checksum of a long value that was cut.
      */
     private static final String WITH_PATTERN =
             """
-            WITH found AS MATERIALIZED (SELECT id FROM texts WHERE coalesce(text LIKE ?1, 1))
+            WITH found AS MATERIALIZED (
+                SELECT id FROM texts WHERE coalesce(text LIKE ?1, 1) OR (?5 AND length(text) > 80))
             SELECT s.change FROM found CROSS JOIN facts f ON f.value = found.id
                 CROSS JOIN steps s ON s.entry IN (f.since, f.until)
             UNION ALL SELECT own.change FROM found CROSS JOIN facts f ON f.value = found.id

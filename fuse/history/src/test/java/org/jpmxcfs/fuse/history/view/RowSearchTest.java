@@ -88,7 +88,7 @@ class RowSearchTest {
                 "headquarters renamed | alias office renamed to headquarters",
                 "admins 192.0.2.8     | ipset admins: member 192.0.2.7 -> 192.0.2.8",
                 "protection created   | created: protection set to 1",
-                "authkey.key          | file priv/authkey.key created",
+                "pve-www.key          | file pve-www.key created",
                 "printers             | comment",
             })
     void shouldFindTheOneRowThatHasAllWords(String words, String what) throws IOException {
@@ -158,7 +158,7 @@ class RowSearchTest {
         request().edit(path, "memory: 333\n", "delete: net0\n");
         request().edit(path, "\n[PENDING]\ndelete: net0\n", "");
         story.later(VIM)
-                .edit(path, "memory", "args: " + "-%s ".formatted(name()).repeat(12) + "\nmemory");
+                .edit(path, "memory", "args: " + "-%s ".formatted(name()).repeat(30) + "\nmemory");
         story.later(new Author(0, 0, 7, "jpmxcfs", "root", "undo " + story.lastIndex()))
                 .edit(path, "args", "#");
         story.later(Author.UNKNOWN).edit(path, "tag=77", "tag=78");
@@ -226,7 +226,7 @@ class RowSearchTest {
         request().edit("storage.cfg", "node1", name());
         request().save("storage.cfg", "pbs: vault\n");
         request().edit("jobs.cfg", "\tvmid", "\tcomment B%C3%BCro%3A printers\n\tvmid");
-        request().save("priv/authkey.key", "generated\n");
+        request().save("pve-www.key", "generated\n");
         request().save("sdn/.running-config", "{}");
         story.later(VIM).save("ceph.conf", "[global]\n");
         story.later(VIM).move("ceph.conf", name() + ".conf");
