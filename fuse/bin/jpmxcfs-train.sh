@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# For the launcher jpmxcfs, which sources this: makes an archive of loaded classes by one life of a daemon, or of
-# its history process (the engine "history").
+# For the launcher jpmxcfs, which sources this: makes an archive of loaded classes by one life of a daemon, of
+# its history process (the engine "history"), or of an undo beside it (the engine "undo").
 # The launcher sets the variables that are not set here.
 # shellcheck disable=SC2154
 
@@ -43,7 +43,7 @@ make_missing_archive() {
 # machine may be a member of: it has another corosync.conf, and no way to Corosync, whose sockets belong to a network.
 # With its low priority it may take minutes on a busy machine, and who gives up is not asked again.
 train() {
-    local pid conf=$1/etc/corosync.conf port=$((20000 + $$ % 10000)) apart=()
+    local pid conf=$1/etc/corosync.conf port=$((20000 + $$ % 10000)) apart=() ordering=$engine
     mkdir "$1/etc"
     case $engine in
         netty)
@@ -56,14 +56,15 @@ train() {
             apart=(unshare --net)
             ;;
     esac
-    if [[ $engine == history ]]; then
+    if [[ $engine == history || $engine == undo ]]; then
+        ordering=local
         engine=local set_java_command daemon
-        export JPMXCFS_MAKE_ARCHIVE=$make_archive$1/history-archive
     else
         set_java_command daemon "$make_archive$1/archive" -Xlog:disable
     fi
+    [[ $engine != history ]] || export JPMXCFS_MAKE_ARCHIVE=$make_archive$1/history-archive
     env -u NOTIFY_SOCKET timeout -k 5 1200 "${apart[@]}" "${java_command[@]}" mount "$1/mount" --data-dir="$1/data" \
-        --run-dir="$1/run" --engine="${engine/history/local}" --corosync-conf="$conf" --node=scratch --group=root \
+        --run-dir="$1/run" --engine="$ordering" --corosync-conf="$conf" --node=scratch --group=root \
         --ipc-service="jpmxcfs-$$" --foreground </dev/null >/dev/null 2>&1 &
     pid=$!
     until [[ -e $1/mount/.version ]] || ! kill -0 "$pid" 2>/dev/null; do
@@ -72,6 +73,7 @@ train() {
     if mountpoint -q "$1/mount"; then
         use_once "$1/mount" >/dev/null 2>&1 || true
         [[ $engine != history ]] || use_history_once "$1" >/dev/null 2>&1 || true
+        [[ $engine != undo ]] || undo_once "$1" </dev/null >/dev/null 2>&1 || true
         [[ $engine != netty ]] || admit_once "$1" "$((port + 1))" </dev/null >/dev/null 2>&1 || true
         # Also while something else on this machine looks at it, or a container that began meanwhile has a copy of it.
         # Only root may force it.
@@ -107,6 +109,20 @@ use_history_once() {
         sleep 0.1
     done
     mv "$1/history-archive" "$1/archive" # before the next process can write it
+}
+
+# Edits a guest of the daemon in the directory $1, and takes that back. The undo writes the archive when it ends.
+undo_once() {
+    local memory change guest=$1/mount/nodes/scratch/qemu-server/100.conf
+    printf 'dir: scratch\n\tpath /scratch\n\tcontent images\n' >"$1/mount/storage.cfg"
+    for memory in 512 1024; do
+        printf '%s\n' "memory: $memory" 'name: scratch' 'net0: virtio=BC:24:11:00:00:01,bridge=vmbr0' \
+            'scsi0: scratch:100/vm-100-disk-0.raw,size=1G' | cat >"$guest.tmp.1" # a process of its own is a change of its own
+        mv "$guest.tmp.1" "$guest"
+    done
+    change=$(grep -o '"appliedIndex":[0-9]*' "$1/mount/.jpmxcfs" | head -n 1)
+    set_java_command undo "$make_archive$1/archive" -Xlog:disable
+    timeout -k 5 1200 "${java_command[@]}" undo "${change##*:}" --yes --mount="$1/mount"
 }
 
 # Lets a second node with the port $2 join the daemon in the directory $1, which loads the classes of TLS for that.

@@ -460,6 +460,26 @@ class LauncherTest {
         assertFalse(other.out().contains(uses), other.out());
     }
 
+    @Test
+    void shouldPreferTheArchiveOfAnUndoForThatCommandAlone() throws Exception {
+        // given
+        java(MAKE + SAY);
+        launch("--make-class-archive", "--local");
+        CommandRun without = launch("undo");
+        for (String ending : List.of(".jsa", ".jsa.key")) {
+            Files.copy(dir.resolve("share/classes-17" + ending), dir.resolve("share/classes-17-undo" + ending));
+        }
+
+        // when
+        CommandRun undo = launch("undo");
+        CommandRun other = launch("query");
+
+        // then
+        assertTrue(without.out().contains("classes-17.jsa"), without.out());
+        assertTrue(undo.out().contains("classes-17-undo.jsa"), undo.out());
+        assertTrue(other.out().contains("classes-17.jsa"), other.out());
+    }
+
     /** With such code, Java dies of SIGILL after a move to an older processor. */
     @Test
     void shouldNeitherStoreNorLoadMachineCodeInTheCacheOfJava25() throws Exception {
