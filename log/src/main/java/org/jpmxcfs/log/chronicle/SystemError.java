@@ -39,7 +39,10 @@ public enum SystemError {
     /** Whether the JDK has thrown an exception for this error. */
     public boolean isReasonOf(Throwable failure) {
         String message = failure.getMessage();
-        return message != null && message.contains(PosixAPI.posix().strerror(number));
+        // A missing file is common, and loading the C library would cost a command a tenth more.
+        return message != null
+                && !(failure instanceof NoSuchFileException)
+                && message.contains(PosixAPI.posix().strerror(number));
     }
 
     /** Whether a file system had no space, or none within a quota. */

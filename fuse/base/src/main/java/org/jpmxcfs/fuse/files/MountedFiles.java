@@ -64,7 +64,7 @@ public record MountedFiles(Path mountPoint) implements SharedFiles {
     @Override
     public List<String> list(String directory) throws IOException {
         try (Stream<Path> children = Files.list(file(directory))) {
-            return children.filter(MountedFiles::isOfTree)
+            return children.filter(child -> !directory.isEmpty() || isOfTree(child))
                     .map(child -> Names.ofText(child.getFileName().toString()))
                     .toList();
         } catch (NoSuchFileException | NotDirectoryException none) {
@@ -74,8 +74,8 @@ public record MountedFiles(Path mountPoint) implements SharedFiles {
         }
     }
 
-    // Computed files and links at the root are not part of the tree. In pmxcfs, only their names
-    // show that.
+    // Computed files and links, which only the root has, are not part of the tree. In pmxcfs, only
+    // their names show that.
     private static boolean isOfTree(Path file) {
         try {
             return !Files.isSymbolicLink(file)
