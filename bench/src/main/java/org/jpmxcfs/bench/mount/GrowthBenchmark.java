@@ -102,6 +102,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
         node.measure("blame firewall/cluster.fw", "blame", "firewall/cluster.fw", node.data);
         node.measure("diff of a guest", "diff", GUEST, node.data);
         node.measure("show of a guest", "show", GUEST, "--at=now", node.data);
+        node.measure(1, "history of no such file", "history", "nosuch", node.data);
         node.measure("query", "query", "SELECT count(*) FROM guests", node.data);
         node.measure("first health", "health", mount);
         cluster.changeGuest(1);
