@@ -467,7 +467,9 @@ class LauncherTest {
         launch("--make-class-archive", "--local");
         CommandRun without = launch("undo");
         for (String ending : List.of(".jsa", ".jsa.key")) {
-            Files.copy(dir.resolve("share/classes-17" + ending), dir.resolve("share/classes-17-undo" + ending));
+            Files.copy(
+                    dir.resolve("share/classes-17" + ending),
+                    dir.resolve("share/classes-17-undo" + ending));
         }
 
         // when

@@ -46,9 +46,11 @@ public record Device(SettingRow row) {
 
     /** What stands behind a device with this value: a volume, a path or an address of the host. */
     public Optional<String> source(String value) {
-        return PropertyString.fields(value).stream()
-                .filter(option -> row.isDefaultKey(option.name()))
-                .map(Field::value)
-                .findFirst();
+        for (Field option : PropertyString.fields(value)) {
+            if (row.isDefaultKey(option.name())) {
+                return Optional.of(option.value());
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.proxmox;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,14 +30,14 @@ public record Disk(String setting, String value, String volume) {
         return value.flatMap(text -> sourceOf(setting, text))
                 .map(VOLUME::matcher)
                 .filter(id -> id.matches() && !WITHOUT_DATA.matcher(id.group(1)).matches())
-                .filter(id -> !isCd(value.get()) && cloudInit(setting, value.get()).isEmpty())
+                .filter(id -> !isCd(value.get()) && !isCloudInit(id.group()))
                 .map(id -> new Disk(setting, value.get(), id.group()));
     }
 
     public static List<Disk> in(Map<String, String> settings) {
-        return settings.entrySet().stream()
-                .flatMap(entry -> of(entry.getKey(), Optional.of(entry.getValue())).stream())
-                .toList();
+        List<Disk> disks = new ArrayList<>();
+        settings.forEach((setting, value) -> of(setting, Optional.of(value)).ifPresent(disks::add));
+        return disks;
     }
 
     /** The ids of all volumes in a setting of a guest, also those of CDs and snippets. */
@@ -69,7 +70,11 @@ public record Disk(String setting, String value, String volume) {
 
     /** The volume of a cloud-init drive. It has no data: Proxmox makes it from the settings. */
     public static Optional<String> cloudInit(String setting, String value) {
-        return sourceOf(setting, value).filter(CLOUD_INIT.asMatchPredicate());
+        return sourceOf(setting, value).filter(Disk::isCloudInit);
+    }
+
+    private static boolean isCloudInit(String source) {
+        return source.contains("cloudinit") && CLOUD_INIT.matcher(source).matches();
     }
 
     private static Optional<String> sourceOf(String setting, String value) {
@@ -78,7 +83,8 @@ public record Disk(String setting, String value, String volume) {
 
     /** Whether the value of a disk's setting is a CD drive, as that of cloud-init is. */
     public static boolean isCd(String value) {
-        return "cdrom".equals(PropertyString.options(value).get("media"));
+        return value.contains("cdrom")
+                && "cdrom".equals(PropertyString.options(value).get("media"));
     }
 
     /** Whether a setting holds a detached disk. */

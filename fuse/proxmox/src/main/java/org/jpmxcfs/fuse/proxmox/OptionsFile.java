@@ -59,7 +59,8 @@ public enum OptionsFile {
         if (!start.lookingAt()) {
             return Optional.empty();
         }
-        String key = this == GUEST && start.group(1).equals("cdrom") ? "ide2" : start.group(1);
+        String written = start.group(1);
+        String key = this == GUEST && written.equals("cdrom") ? "ide2" : written;
         return Optional.of(Field.stripped(key, line, start.end(), line.length()));
     }
 

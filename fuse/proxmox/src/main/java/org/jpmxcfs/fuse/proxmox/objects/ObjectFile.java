@@ -158,6 +158,10 @@ public final class ObjectFile {
         return otherLines.stream().map(Names::toText).toList();
     }
 
+    Optional<String> text() {
+        return text;
+    }
+
     /** Its bytes; empty if the file does not exist. */
     public Optional<byte[]> content() {
         return text.map(Names::toBytes);

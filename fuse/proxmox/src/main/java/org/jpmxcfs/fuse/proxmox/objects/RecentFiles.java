@@ -14,24 +14,24 @@ import java.util.function.Supplier;
  */
 final class RecentFiles {
     private static final int COUNT_MAX = 8;
-    private static final ThreadLocal<Deque<WeakReference<Parsed>>> NEWEST_FIRST =
+    private static final ThreadLocal<Deque<Parsed>> NEWEST_FIRST =
             ThreadLocal.withInitial(ArrayDeque::new);
 
-    private record Parsed(String path, Optional<String> text, ObjectFile file) {}
+    private record Parsed(String path, WeakReference<ObjectFile> file) {}
 
     private RecentFiles() {}
 
     /** The file with this path and text. It is parsed unless it is among the recent ones. */
     static ObjectFile find(String path, Optional<String> text, Supplier<ObjectFile> parser) {
-        Deque<WeakReference<Parsed>> recent = NEWEST_FIRST.get();
-        for (WeakReference<Parsed> reference : recent) {
-            Parsed known = reference.get();
-            if (known != null && known.path().equals(path) && known.text().equals(text)) {
-                return known.file();
+        Deque<Parsed> recent = NEWEST_FIRST.get();
+        for (Parsed parsed : recent) {
+            ObjectFile known = parsed.path().equals(path) ? parsed.file().get() : null;
+            if (known != null && known.text().equals(text)) {
+                return known;
             }
         }
         ObjectFile file = parser.get();
-        recent.addFirst(new WeakReference<>(new Parsed(path, text, file)));
+        recent.addFirst(new Parsed(path, new WeakReference<>(file)));
         if (recent.size() > COUNT_MAX) {
             recent.removeLast();
         }

@@ -9,6 +9,7 @@ import static org.jpmxcfs.fuse.proxmox.objects.SampleFiles.read;
 import static org.jpmxcfs.fuse.proxmox.objects.SampleFiles.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -97,6 +98,22 @@ class ObjectFileTest {
         ObjectFile edited = file.without(new ObjectKey(ObjectKind.PERMISSION, "/ dora@pve"));
 
         assertEquals(line.replace("dora@pve,", ""), Names.ofBytes(edited.content().orElseThrow()));
+    }
+
+    @Test
+    void shouldParseARecentVersionOnceAndTellItFromOthers() {
+        ObjectFile first = guest(100, "cores: 1\n");
+        ObjectFile edited = guest(100, "cores: 2\n");
+        ObjectFile copy = guest(101, "cores: 1\n");
+
+        assertSame(first, guest(100, "cores: 1\n"));
+        assertEquals("cores: 2\n", text(edited));
+        assertEquals("[vm 101]", copy.objects().keySet().toString());
+    }
+
+    private static ObjectFile guest(int id, String text) {
+        String path = "nodes/a/qemu-server/" + id + ".conf";
+        return ObjectFile.read(path, Optional.of(Names.toBytes(text))).orElseThrow();
     }
 
     @Test

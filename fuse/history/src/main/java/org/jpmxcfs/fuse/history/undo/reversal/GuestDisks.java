@@ -381,15 +381,13 @@ final class GuestDisks {
 
     /** A slot whose removal is pending still has its disk. */
     private void requireAttachedOnce(GuestSettings planned) throws ConflictException {
-        for (String slot : planned.all().keySet()) {
-            Optional<String> source = sourceOf(slot, planned.get(slot));
-            if (source.isPresent()
-                    && count(planned, source.get())
-                            > Math.max(
-                                    1,
-                                    Math.max(
-                                            count(present, source.get()),
-                                            count(before, source.get())))) {
+        for (Map.Entry<String, String> setting : planned.all().entrySet()) {
+            String slot = setting.getKey();
+            Optional<String> source = sourceOf(slot, Optional.of(setting.getValue()));
+            long count = source.map(it -> count(planned, it)).orElse(0L);
+            if (count > 1
+                    && count > count(present, source.get())
+                    && count > count(before, source.get())) {
                 String other = slotsOf(present, source.get()).findFirst().orElse(slot);
                 throw new ConflictException(
                         key, other, "has attached " + source.get() + " in another slot");
