@@ -86,6 +86,7 @@ public final class FaultOrigins {
             List<Change> left =
                     changes.stream().filter(it -> it.head().number() < takenBackFrom).toList();
             for (int end = left.size(); end > 0 && !open.isEmpty(); end -= BATCH_MAX) {
+                progress.advance(changes.size() - end, REACHES.get(REACHES.size() - 1));
                 List<Change> batch = left.subList(Math.max(0, end - BATCH_MAX), end);
                 for (Edit edit : editsOf(batch, progress)) {
                     if (!open.isEmpty() && shouldStop.getAsBoolean()) {
