@@ -102,6 +102,8 @@ use_history_once() {
     "$self" check "$1/mount"
     "$self" history "$1/mount/scratch"
     "$self" diff "$1/mount/scratch"
+    "$self" show "$1/mount/scratch" --at=-0s
+    "$self" history "$1/mount/missing" || true
     pid=$(grep -o '"historyProcess":{"processId":[1-9][0-9]*' "$1/mount/.jpmxcfs") || return
     pid=${pid##*:}
     kill "$pid"

@@ -172,6 +172,11 @@ public final class Timeline implements AutoCloseable {
         return historyUpTo(lastIndex, progress);
     }
 
+    /** The changes as far as questions have needed them; empty if none has. */
+    public Optional<LiveHistory> historyIfRead() {
+        return Optional.ofNullable(history);
+    }
+
     /** As {@link #history}, but later changes may be missing. */
     LiveHistory historyUpTo(long index, ProgressListener progress) throws IOException {
         if (history == null) {

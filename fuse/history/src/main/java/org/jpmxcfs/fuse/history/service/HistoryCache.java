@@ -11,8 +11,6 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.NotThereException;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.util.BackgroundTask;
-import org.jpmxcfs.materializer.history.LiveHistory;
-import org.jpmxcfs.materializer.history.ProgressListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,13 +75,13 @@ final class HistoryCache implements AutoCloseable {
         acquire(lock::tryLock);
         boolean isReusable = false;
         try {
-            LiveHistory history = advance();
+            advance();
             try {
                 T answer = query.of(past);
-                isReusable = release(history);
+                isReusable = release();
                 return answer;
             } catch (NotThereException answer) {
-                isReusable = release(history);
+                isReusable = release();
                 throw answer;
             }
         } finally {
@@ -95,9 +93,12 @@ final class HistoryCache implements AutoCloseable {
     }
 
     /** Ends a query that has left nothing half done. Returns whether the reader may be kept. */
-    private boolean release(LiveHistory history) throws IOException {
+    private boolean release() throws IOException {
         past.journal().unlock(); // retention must not wait for the next query
-        return !history.isWornOut() && history.contentBytes() <= limits.contentBytes();
+        return past.timeline()
+                .historyIfRead()
+                .filter(it -> it.isWornOut() || it.contentBytes() > limits.contentBytes())
+                .isEmpty();
     }
 
     /** As {@link #read}, for a query that may wait for Proxmox. It delays no other kind. */
@@ -128,7 +129,7 @@ final class HistoryCache implements AutoCloseable {
                 "the history is busy with other requests; try again later");
     }
 
-    private LiveHistory advance() throws IOException {
+    private void advance() throws IOException {
         long last = appliedIndex.getAsLong(); // before the opening, so the journal has it
         PastRevision present = PastRevision.of(data);
         if (past == null || !present.equals(revision)) {
@@ -138,12 +139,12 @@ final class HistoryCache implements AutoCloseable {
             openedNanos = System.nanoTime();
             expiry.wake();
         }
-        if (last < past.timeline().baseIndex()) {
+        long first = past.journal().firstIndex(); // which also finds the segments that are new
+        if (last < past.timeline().baseIndex() || last < first - 1) {
             throw new HistoryUnavailableException(
                     "the node is copying the tree of another node; try again");
         }
         past.timeline().endAt(last);
-        return past.history(ProgressListener.NONE);
     }
 
     private long closeIfExpired() {

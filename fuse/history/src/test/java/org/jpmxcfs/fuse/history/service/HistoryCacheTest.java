@@ -79,6 +79,15 @@ class HistoryCacheTest {
     }
 
     @Test
+    void shouldKnowNewSegmentsBeforeAQueryReadsThem() throws IOException {
+        opened();
+        node.journal.endSegment();
+        long second = write("second");
+
+        assertEquals(2, opened().journal().segmentsOf(first, second).size());
+    }
+
+    @Test
     void shouldNotShowEntriesThatAreNotFinal() throws IOException {
         long second = write("second");
         unconfirmed = second - first;
@@ -156,6 +165,15 @@ class HistoryCacheTest {
     }
 
     @Test
+    void shouldReadNoEntriesUntilAQueryNeedsThem() throws IOException {
+        assertTrue(opened().timeline().historyIfRead().isEmpty());
+
+        assertEquals("first", textAt(first));
+
+        assertTrue(opened().timeline().historyIfRead().isPresent());
+    }
+
+    @Test
     void shouldStayOpenAfterAQueryForAMissingFile() throws IOException {
         OpenPast opened = opened();
 
@@ -176,7 +194,11 @@ class HistoryCacheTest {
             node.write("large" + i, "x".repeat(1 << 20));
         }
 
-        assertNotSame(opened(), opened());
+        OpenPast opened = opened();
+
+        textAt(node.lastIndex());
+
+        assertNotSame(opened, opened());
     }
 
     @Test
