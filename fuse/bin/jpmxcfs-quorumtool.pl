@@ -12,6 +12,9 @@ my $ORIGINAL = "$ROOT/usr/sbin/$NAME.distrib";
 my $MOUNT = "$ROOT/etc/pve";
 my $EXIT_NOT_QUORATE = 2;
 
+# The numbers that the original takes as expected votes, votes and node ID.
+my %RANGES = (e => [ 1, 2**31 - 1 ], v => [ 0, 2**31 - 1 ], n => [ 1, 2**32 - 1 ]);
+
 # A member waits for a restart of its daemon. On other nodes, a mount that hangs must not delay the original for long.
 my $MEMBER_SECONDS_MAX = 10;
 my $OTHER_SECONDS_MAX = 1;
@@ -187,6 +190,14 @@ sub nodes_text {
     return $text;
 }
 
+# Whether the original takes this value of an option.
+sub is_valid {
+    my ($letter, $value) = @_;
+    return $value =~ /^[ain]\z/ if $letter eq 'o';
+    my ($min, $max) = @{ $RANGES{$letter} };
+    return $value =~ /^\s*[-+]?[0-9]+\z/ && $value >= $min && $value <= $max;
+}
+
 # The letters of the options as the original reads them, with the last command and the order of the list.
 # Nothing if the original only prints its help, its version or a mistake.
 sub parse_options {
@@ -197,8 +208,8 @@ sub parse_options {
         my ($flags, $letter, $value) = $word =~ /^-([slmfapiH]*)(?:([evno])(.*))?\z/s or return;
         if ($letter) {
             $value = shift @words // return if $value eq '';
+            return if !is_valid($letter, $value);
             $options{order} = $value if $letter eq 'o';
-            return if $options{order} !~ /^[ain]/;
         }
         for my $option (split //, $flags . ($letter // '')) {
             $options{$option} = 1;

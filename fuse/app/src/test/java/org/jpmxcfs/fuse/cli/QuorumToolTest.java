@@ -153,6 +153,15 @@ class QuorumToolTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {"-o name", "-n x", "-n 0", "-n 2x", "-n 4294967296", "-v -1 -s", "-e 0 -s"})
+    void shouldLeaveInvalidValuesToTheOriginal(String words) throws IOException {
+        serveRaft(true, "node:on");
+
+        assertEquals("original " + words + "\n", run(words).out());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         ".jpmxcfs, {\"mode\":\"corosync\"}",
         ".jpmxcfs, {\"mode\":\"local\"}",
