@@ -31,6 +31,16 @@ public final class Backups {
             "INSERT INTO main.tree (inode, parent, version, writer, mtime, type, name, data)"
                     + " SELECT inode, parent, version, writer, mtime, type, name, data"
                     + " FROM source.tree ORDER BY inode";
+    private static final String DELETE_LOCKS =
+            """
+            WITH RECURSIVE held(inode) AS (
+                SELECT child.inode FROM tree priv
+                    JOIN tree locks ON locks.parent = priv.inode AND locks.name = 'lock'
+                    JOIN tree child ON child.parent = locks.inode
+                    WHERE priv.parent = 0 AND priv.name = 'priv'
+                UNION SELECT tree.inode FROM tree JOIN held ON tree.parent = held.inode)
+            DELETE FROM tree WHERE inode IN held\
+            """;
 
     private Backups() {}
 
@@ -80,6 +90,12 @@ public final class Backups {
             }
             DatabaseFiles.delete(unfinished);
         }
+    }
+
+    /** Deletes everything below {@code priv/lock} from a backup that is not in use. */
+    public static void removeLocks(Path backup) throws StoreException {
+        SqliteConnections.change(
+                backup, connection -> SqliteConnections.execute(connection, DELETE_LOCKS));
     }
 
     private static boolean isSame(Path database, Path target) throws StoreException {

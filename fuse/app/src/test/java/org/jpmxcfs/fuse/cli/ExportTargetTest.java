@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,31 @@ class ExportTargetTest {
         assertArrayEquals(only, Files.readAllBytes(kept().get(0)));
         assertTrue(first.err().contains("db import " + kept().get(0)), first::toString);
         assertFalse(second.err().contains("is kept"), second::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {RESTORE, REPLAY})
+    void shouldRebuildADatabaseWithoutLocks(String command) throws Exception {
+        // given
+        DataDirectory data = new DataDirectory(dir.resolve("locked"));
+        try (StoredNode node = StoredNode.open(data.path())) {
+            node.files().makeDirectoriesAbove("priv/lock/file-user_cfg/left-inside");
+            node.write("priv/lock/file-user_cfg/left-inside", "text");
+            node.makeDirectory("priv/lock/ha_manager_lock");
+            node.files().makeDirectoriesAbove("lock/other");
+            node.write("lock/other", "text");
+        }
+
+        // when
+        succeed(data, command);
+
+        // then
+        try (FormerTree rebuilt = FormerTree.in(file)) {
+            Tree tree = rebuilt.tree();
+            assertEquals(List.of(), tree.list(tree.find("priv/lock").inode()));
+            assertEquals(4, tree.find("lock/other").size());
+        }
+        assertEquals(file + ": intact\n", CommandRun.of("db", "check", file.toString()).out());
     }
 
     @Test

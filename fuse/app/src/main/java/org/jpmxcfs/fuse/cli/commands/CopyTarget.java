@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.Backups;
 
 /**
  * The directory or database to which {@code --into} writes a past version.
@@ -48,7 +49,7 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
         if (isDatabase) {
             BackupTarget.Outcome<Long> outcome =
                     new BackupTarget(location, BackupTarget.Format.EXPORT)
-                            .write(copy -> past.writeTo(copy, entry, progress));
+                            .write(copy -> writeDatabase(past, copy, entry, progress));
             outcome.notice().ifPresent(warnings::add);
             copied = new OpenPast.Copied(outcome.result(), List.of());
         } else {
@@ -63,5 +64,17 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
             ReplayCheck.RECENT.difference(recording.data(), progress).ifPresent(warnings::add);
         }
         return new Written(path, copied, warnings);
+    }
+
+    /**
+     * A change ends before Proxmox releases its lock. No holder of a past lock will release it, so
+     * it would block writers for two minutes after the start from this database.
+     */
+    private static long writeDatabase(
+            OpenPast past, Path database, Moment entry, ProgressListener progress)
+            throws IOException {
+        long index = past.writeTo(database, entry, progress);
+        Backups.removeLocks(database);
+        return index;
     }
 }
