@@ -10,6 +10,7 @@ import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeMountOption;
+import org.jpmxcfs.fuse.cli.text.ClusterText;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.Terminal;
@@ -96,6 +97,9 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
         if (!asJson) {
             shown.remove("members"); // 'jpmxcfs cluster status' has a table of them
             shown.remove("authors"); // 'jpmxcfs health' has them in words
+            if (status.order().inCluster().isPresent()) {
+                shown.set("cluster", ClusterText.of(status.order()));
+            }
         }
         Facts.print(shown, asJson, out);
     }

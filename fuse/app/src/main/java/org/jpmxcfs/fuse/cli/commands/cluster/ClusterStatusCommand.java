@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeMountOption;
+import org.jpmxcfs.fuse.cli.text.ClusterText;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.control.Request;
@@ -87,7 +88,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
             shown.set("members", StatusJson.tree(status).get("members"));
             Facts.print(shown, true, out);
         } else {
-            Facts.print(StatusJson.treeOf(status.cluster()), out);
+            Facts.print(ClusterText.of(status), out);
             out.println();
             Facts.printTable(status.members(), out, COLUMNS);
             printLinks(status, out);
