@@ -314,9 +314,25 @@ class NodeCommandTest {
                 "begins with an empty tree; is read-only until it has the tree of cluster home",
                 nextStart());
         assertTrue(done.out().contains("the tree comes from node2"), done::toString);
+        assertTrue(done.out().contains("node1 returns without its history"), done::toString);
         assertTrue(done.out().contains("192.0.2.1, which this machine does not"), done::toString);
         assertFalse(Files.exists(data(fresh).database()));
         assertEquals("key", Files.readString(fresh.resolve("etc/corosync/authkey")));
+    }
+
+    @Test
+    void shouldAdviseAStartUnderTheNameOfTheNodeIfTheHostHasAnother() throws Exception {
+        // given
+        write(old, "etc/hostname", "vm\n");
+        change(old, GUEST, "memory: 1024");
+        backUp();
+
+        // when
+        CommandRun done = restore("--yes");
+
+        // then
+        assertTrue(done.out().contains("the host name vm is not the node's"), done::toString);
+        assertTrue(done.out().endsWith(" --node=node1'\n"), done::toString);
     }
 
     @Test

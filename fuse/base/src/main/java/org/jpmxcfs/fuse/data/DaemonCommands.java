@@ -158,6 +158,15 @@ public final class DaemonCommands {
         return quoted(startCommand());
     }
 
+    /** The same under a node name that is not the host's. */
+    public String startAs(String node) {
+        String name = ShellWord.of(node);
+        return quoted(
+                launch == Launch.MOUNT_BY_HAND
+                        ? startCommand() + " --node=" + name
+                        : "hostname %s && %s".formatted(name, startCommand()));
+    }
+
     private String startCommand() {
         Optional<DemoDirectory> demo = DemoDirectory.ofMount(mountPoint);
         if (demo.isPresent()) {

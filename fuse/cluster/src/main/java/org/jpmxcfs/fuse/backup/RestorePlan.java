@@ -214,6 +214,36 @@ public record RestorePlan(
         return lines;
     }
 
+    /** Whether the running machine gets the host name of the backup, also if its file is there. */
+    public boolean setsHostName() {
+        return files.stream()
+                .anyMatch(change ->
+                        change.file().part() == Part.NAME && change.state() != State.NO_FILE);
+    }
+
+    /** What to say if the node returns without its history; empty if it does not. */
+    public Optional<String> historyLoss() {
+        boolean isInBackup =
+                manifest.files().stream()
+                        .anyMatch(file -> file.name().startsWith(Manifest.JOURNAL));
+        if (!changesTree() || (isInBackup && tree == TreeSource.ARCHIVE)) {
+            return Optional.empty();
+        }
+        List<String> places = new ArrayList<>();
+        if (tree == TreeSource.CLUSTER) {
+            places.add("use another node for those");
+        }
+        if (isInBackup) {
+            places.add(
+                    "'jpmxcfs node restore --into=DIR' unpacks the history of the backup, for 'jpmxcfs history --data-dir=DIR'");
+        }
+        return Optional.of(
+                "%s returns without its history, so history, blame and undo here know no earlier change%s"
+                        .formatted(
+                                manifest.node(),
+                                places.isEmpty() ? "" : ": " + String.join("; ", places)));
+    }
+
     private String treeText() {
         String archive = "gets the tree of the backup, with " + manifest.tree().inWords();
         return switch (tree) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jpmxcfs.fuse.cli.options.ArchiveOption;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MachineNodeOption;
+import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cli.options.PlanOptions;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -172,20 +174,49 @@ final class NodeRestoreCommand extends PrintingCommand {
 
     private record Answer(String node, String time, List<String> changes, List<String> warnings) {}
 
-    private void show(RestorePlan plan, DataDirectory data) {
+    private void show(RestorePlan plan, DataDirectory data) throws IOException {
         Manifest manifest = plan.manifest();
-        List<String> changes = plan.lines(data.path());
+        List<String> changes = new ArrayList<>(plan.lines(data.path()));
+        List<String> warnings = new ArrayList<>(plan.warnings());
+        String host = hostAfter(plan);
+        if (isThisMachine() && !host.equals(NodeNameOption.ofHost())) {
+            changes.add(
+                    0,
+                    "the running machine is renamed from %s to %s"
+                            .formatted(NodeNameOption.ofHost(), host));
+        }
+        if (needsNodeName(plan)) {
+            warnings.add(
+                    "the host name %s is not the node's name, by which Proxmox finds the node: write %s into /etc/hostname, unless the node ran with --node"
+                            .formatted(host, manifest.node()));
+        }
+        plan.historyLoss().ifPresent(changes::add);
         if (options.json.isWanted()) {
-            Facts.print(
-                    new Answer(manifest.node(), manifest.time(), changes, plan.warnings()),
-                    true,
-                    out);
+            Facts.print(new Answer(manifest.node(), manifest.time(), changes, warnings), true, out);
         } else {
             out.printf("this machine becomes %s:%n", ArchiveText.origin(manifest));
             changes.forEach(line -> out.println("  " + line));
-            plan.warnings().forEach(line -> out.println("warning: " + line));
+            warnings.forEach(line -> out.println("warning: " + line));
         }
         out.flush();
+    }
+
+    private boolean isThisMachine() {
+        return options.root().equals(Path.of("/"));
+    }
+
+    /** The name of the running machine after the restore, up to its first dot. */
+    private static String hostAfter(RestorePlan plan) throws UserException {
+        return plan.setsHostName()
+                ? plan.manifest().host().split("\\.", 2)[0]
+                : NodeNameOption.ofHost();
+    }
+
+    /** Whether a daemon that takes its name from the host would not be the restored node. */
+    private boolean needsNodeName(RestorePlan plan) throws UserException {
+        return plan.changesTree()
+                && (plan.setsHostName() || isThisMachine())
+                && !hostAfter(plan).equals(plan.manifest().node());
     }
 
     private void restore(RestorePlan plan, Path content, DataDirectory data) throws IOException {
@@ -210,10 +241,14 @@ final class NodeRestoreCommand extends PrintingCommand {
                     e);
         }
         Set<Part> restored = restored(plan);
-        if (root.equals(Path.of("/"))) {
+        if (isThisMachine()) {
             // Also what an interrupted restoration has written already.
-            if (restored.contains(Part.NAME)) {
+            if (plan.setsHostName()) {
                 HostName.set(plan.manifest().host());
+            }
+            if (needsNodeName(plan)) {
+                NodeNameOption.store(
+                        data, plan.manifest().node()); // the service of a member needs it
             }
             if (restored.contains(Part.SSH) && systemctl.isRunning()) {
                 systemctl.run("try-restart", "ssh.service");
@@ -228,12 +263,16 @@ final class NodeRestoreCommand extends PrintingCommand {
         }
         if (isService && !isLeftStopped) {
             services.startAfter(this::installService);
-            if (restored.contains(Part.NAME)) {
+            if (plan.setsHostName()) {
                 services.restartNamed();
             }
             options.say(outcome(plan, systemctl));
         } else if (plan.changesTree()) {
-            options.say("start it with " + DaemonCommands.of(data).start());
+            DaemonCommands daemon = DaemonCommands.of(data);
+            String node = plan.manifest().node();
+            options.say(
+                    "start it with "
+                            + (needsNodeName(plan) ? daemon.startAs(node) : daemon.start()));
         }
     }
 
