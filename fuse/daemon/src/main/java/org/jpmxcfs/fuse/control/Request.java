@@ -102,6 +102,13 @@ public interface Request<R extends Record> {
     /** Adds a line to the cluster log, as the user of a process. */
     @JsonTypeName("add-log-line")
     record AddLogLine(int priority, String text, int processId) implements Request<Done> {
+        private static final int PRIORITY_WARNING = 4;
+
+        /** A warning of this process. */
+        public static AddLogLine warning(String text) {
+            return new AddLogLine(PRIORITY_WARNING, text, (int) ProcessHandle.current().pid());
+        }
+
         @Override
         public Duration answerWithin() {
             return Duration.ofSeconds(30); // it is ordered like a change

@@ -1,6 +1,11 @@
 package org.jpmxcfs.fuse.trial;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.log.util.Plural;
 
 /**
  * A trial, as it is stored in the tree.
@@ -27,13 +32,45 @@ public record Trial(
     static final int FORMAT = 1;
 
     /**
-     * Files that got their earlier content again or were deleted, and those that were left, with
-     * reasons.
+     * What the end of a trial does. Members of all versions carry out {@code restored}.
+     *
+     * @param restored the files that get their earlier content again, or are deleted
+     * @param kept the changed paths that stay as they are, each with its reason
+     * @param restoredByAuthor those of {@code restored} that each author had edited
      */
-    public record Outcome(long endMillis, List<String> restored, List<String> kept) {
+    public record Outcome(
+            long endMillis,
+            List<String> restored,
+            List<String> kept,
+            Map<String, List<String>> restoredByAuthor) {
+        /** The record must fit into one file of the tree. */
+        private static final int FILES_PER_AUTHOR_MAX = 200;
+
         public Outcome {
             restored = restored == null ? List.of() : List.copyOf(restored);
             kept = kept == null ? List.of() : List.copyOf(kept);
+            restoredByAuthor =
+                    restoredByAuthor == null ? Map.of() : new TreeMap<>(restoredByAuthor);
+        }
+
+        static Outcome of(long endMillis, List<ChangedFile> files) {
+            List<String> restored = new ArrayList<>();
+            List<String> kept = new ArrayList<>();
+            Map<String, List<String>> byAuthor = new TreeMap<>();
+            for (ChangedFile file : files) {
+                if (!file.reverted()) {
+                    kept.add(file.path() + ": " + file.reason());
+                    continue;
+                }
+                restored.add(file.path());
+                for (String author : file.changedBy()) {
+                    List<String> paths = byAuthor.computeIfAbsent(author, any -> new ArrayList<>());
+                    if (paths.size() < FILES_PER_AUTHOR_MAX) {
+                        paths.add(file.path());
+                    }
+                }
+            }
+            return new Outcome(endMillis, restored, kept, byAuthor);
         }
     }
 
@@ -56,15 +93,29 @@ public record Trial(
                 end);
     }
 
-    public String outcomeText() {
-        return "the changes of %s were undone: %s%s"
-                .formatted(
-                        user,
-                        outcome.restored.isEmpty()
-                                ? "there were none"
-                                : String.join(", ", outcome.restored),
-                        outcome.kept.isEmpty()
-                                ? ""
-                                : "; left as they are: " + String.join(", ", outcome.kept));
+    /** The outcome for people. Each line is also a line of the cluster log. */
+    public List<String> outcomeLines() {
+        List<String> lines = new ArrayList<>();
+        String reverted =
+                outcome.restored.isEmpty()
+                        ? "no file was reverted"
+                        : "it has reverted " + Plural.of(outcome.restored.size(), "file");
+        lines.add("the trial of %s has ended without confirmation: %s".formatted(user, reverted));
+        List<String> withoutAuthor = new ArrayList<>(outcome.restored);
+        outcome.restoredByAuthor.forEach((author, files) -> {
+            lines.add("reverted the edits of %s: %s".formatted(author, String.join(", ", files)));
+            withoutAuthor.removeAll(files);
+        });
+        if (!withoutAuthor.isEmpty()) {
+            lines.add("reverted: " + String.join(", ", withoutAuthor));
+        }
+        if (!outcome.kept.isEmpty()) {
+            lines.add("not reverted: " + String.join("; ", outcome.kept));
+        }
+        if (!outcome.restored.isEmpty()) {
+            lines.add(
+                    "to bring back the edits of a file, run 'jpmxcfs undo ID FILE' with the ID of the revert from 'jpmxcfs history FILE'");
+        }
+        return lines.stream().map(Printable::line).toList();
     }
 }

@@ -217,7 +217,7 @@ public final class TrialWatch implements TreeListener, AutoCloseable {
     private void warn(Followed now, long leftNanos) throws IOException {
         List<String> changed = changed(now);
         String line =
-                "the changes of %s will be undone in %d s, unless 'jpmxcfs confirm' keeps them: %s"
+                "the trial of %s ends in %d s, and then reverts everybody's edits of these files, unless 'jpmxcfs confirm' keeps them: %s"
                         .formatted(
                                 now.trial.user(), seconds(leftNanos), String.join(", ", changed));
         if (!changed.isEmpty()) {
@@ -253,8 +253,7 @@ public final class TrialWatch implements TreeListener, AutoCloseable {
         Optional<Trial> undone =
                 new Trials(files.by(by), history, clock, cluster.usesOtherConfig())
                         .undoOnly(now.trial);
-        if (undone.isPresent()) {
-            String line = undone.get().outcomeText();
+        for (String line : undone.map(Trial::outcomeLines).orElse(List.of())) {
             LOG.info(line);
             cluster.warn(line);
         }

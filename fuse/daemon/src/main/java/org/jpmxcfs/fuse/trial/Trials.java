@@ -20,17 +20,16 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
-import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.AtomicWrites;
-import org.jpmxcfs.materializer.history.LiveHistory;
-import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -197,7 +196,7 @@ public final class Trials {
             throw new UserException("no trial is pending; begin one with 'jpmxcfs try'");
         }
         if (found.stage() != Stage.CONFIRMED) {
-            String state = found.stage() == Stage.UNDONE ? "were undone" : "are being undone";
+            String state = found.stage() == Stage.UNDONE ? "were reverted" : "are being reverted";
             throw new UserException(
                     "too late: the changes of this trial %s; 'jpmxcfs history' has them"
                             .formatted(state));
@@ -368,40 +367,95 @@ public final class Trials {
         }
     }
 
-    /** Keeps state, files that others have changed, and the cluster with its members. */
     private Trial.Outcome decide(Trial trial, SavedFiles saved) throws IOException {
         List<String> changed = changed(trial, saved);
-        List<String> restored = new ArrayList<>(changed.stream().map(Names::toText).toList());
-        List<String> kept = new ArrayList<>();
-        if (!saved.contains(CorosyncConf.PATH) && restored.remove(CorosyncConf.PATH)) {
-            kept.add(
-                    CorosyncConf.PATH
-                            + ": a cluster was created during the trial, and needs this file");
-        }
-        for (String name : memberChanges(saved).names()) {
-            kept.add("the membership of " + name);
-        }
+        TrialEdits edits = TrialEdits.unknown();
+        Set<String> states = Set.of();
         if (!changed.isEmpty()) {
             try (OpenPast past = history.open()) {
-                LiveHistory changes = past.history(ProgressListener.NONE);
-                OtherAuthors others = new OtherAuthors(changes, trial);
-                List<String> unknown =
-                        changed.stream().filter(it -> mayBeState(it, trial)).toList();
-                for (String path : StateFiles.in(past).among(unknown, others.start)) {
-                    restored.remove(Names.toText(path));
-                    kept.add(Names.toText(path) + ": runtime state that Proxmox maintains");
-                }
-                for (String path : changed) {
-                    Optional<String> other = others.of(path);
-                    if (other.isPresent() && restored.remove(Names.toText(path))) {
-                        kept.add(Names.toText(path) + ": changed by " + other.get());
-                    }
-                }
+                edits = TrialEdits.in(past.history(ProgressListener.NONE), Stage.UNDOING);
+                states = statesAmong(changed, trial, edits, past);
             } catch (IOException e) {
                 LOG.warn("the authors of changes are not known, all are undone: {}", e.toString());
             }
         }
-        return new Trial.Outcome(clock.millis(), restored, kept);
+        return Trial.Outcome.of(clock.millis(), covered(changed, saved, edits, states));
+    }
+
+    /**
+     * What the end of the pending trial would do now, also to the changed files that it does not
+     * cover. Empty if no trial is pending.
+     */
+    public List<ChangedFile> preview(OpenPast past) throws IOException {
+        Optional<Found> found = records.find().filter(last -> last.stage() == Stage.PENDING);
+        if (found.isEmpty()) {
+            return List.of();
+        }
+        Trial trial = found.get().trial();
+        SavedFiles saved = records.saved(trial);
+        List<String> changed = changed(trial, saved);
+        TrialEdits edits = TrialEdits.in(past.history(ProgressListener.NONE), Stage.PENDING);
+        List<ChangedFile> all =
+                covered(changed, saved, edits, statesAmong(changed, trial, edits, past));
+        MemberChanges members = memberChanges(saved);
+        for (String path : edits.paths()) {
+            Optional<String> reason = whyUncovered(path, trial);
+            if (reason.isPresent() && !members.covers(path) && isLasting(path, edits)) {
+                all.add(ChangedFile.of(Names.toText(path), edits.authorsOf(path), reason));
+            }
+        }
+        return all;
+    }
+
+    /** Every changed file is reverted, whoever has edited it, except state and membership. */
+    private List<ChangedFile> covered(
+            List<String> changed, SavedFiles saved, TrialEdits edits, Set<String> states)
+            throws IOException {
+        List<ChangedFile> all = new ArrayList<>();
+        for (String path : changed) {
+            Optional<String> reason = Optional.empty();
+            if (path.equals(CorosyncConf.PATH) && !saved.contains(path)) {
+                reason = Optional.of("a cluster was created during the trial, and needs this file");
+            } else if (states.contains(path)) {
+                reason = Optional.of("runtime state that Proxmox maintains");
+            } else if (edits.isAdopted(path)) {
+                reason = Optional.of("a node has joined, and its guests need this file");
+            }
+            all.add(ChangedFile.of(Names.toText(path), edits.authorsOf(path), reason));
+        }
+        for (String name : memberChanges(saved).names()) {
+            Optional<String> reason = Optional.of("the member has joined, left or been renamed");
+            all.add(ChangedFile.of("nodes/" + name, List.of(), reason));
+        }
+        return all;
+    }
+
+    private static Optional<String> whyUncovered(String path, Trial trial) {
+        if (ProtectedPaths.isOfGuests(path)) {
+            return Optional.of("a trial never covers guests");
+        }
+        if (ProtectedPaths.isKeyLockOrState(path)) {
+            return Optional.of("a trial never covers keys and runtime state");
+        }
+        return trial.paths().stream().anyMatch(top -> TreePaths.isWithin(path, Names.ofText(top)))
+                ? Optional.empty()
+                : Optional.of("not among the paths of this trial");
+    }
+
+    /** False for directories, hidden files, and files that came and went. */
+    private boolean isLasting(String path, TrialEdits edits) throws IOException {
+        if (BackgroundPaths.isAny(path) || AtomicWrites.isTemporary(path)) {
+            return false;
+        }
+        SharedFiles.Kind kind = files.kind(path);
+        return kind == SharedFiles.Kind.FILE
+                || (kind == SharedFiles.Kind.NOTHING && !edits.isCreated(path));
+    }
+
+    private static Set<String> statesAmong(
+            List<String> changed, Trial trial, TrialEdits edits, OpenPast past) throws IOException {
+        List<String> unknown = changed.stream().filter(path -> mayBeState(path, trial)).toList();
+        return StateFiles.in(past).among(unknown, edits.startIndex());
     }
 
     /**
@@ -412,77 +466,5 @@ public final class Trials {
         return StateFiles.isUnknown(path)
                 && Stream.of(".cfg", ".conf", ".fw").noneMatch(path::endsWith)
                 && !trial.paths().contains(Names.toText(path));
-    }
-
-    /**
-     * Finds files that another user has changed since a trial began. Another user is one with a
-     * login on the machine or in Proxmox's API, except root and the user who began the trial.
-     * Changes by root, by services and by nodes of pmxcfs, which name no author, belong to the
-     * trial. The daemon of a new member counts as another user while it adopts its guests.
-     */
-    private static final class OtherAuthors {
-        private static final String ROOT = "root";
-
-        /** What Proxmox appends to the name of a user of the machine. */
-        private static final String REALM = "@pam";
-
-        private final AuthorText authors = new AuthorText();
-        private final LiveHistory history;
-        private final Trial trial;
-        private final long start; // entry with which the trial began; the largest long if unknown
-
-        OtherAuthors(LiveHistory history, Trial trial) throws IOException {
-            this.history = history;
-            this.trial = trial;
-            // A node that has joined since then may know only the end of the record's history.
-            Set<PathChange.Kind> first = Set.of(PathChange.Kind.CREATE, PathChange.Kind.TAKEOVER);
-            this.start =
-                    changes(Stage.UNDOING.path())
-                            .filter(change -> first.contains(change.kind()))
-                            .mapToLong(PathChange::index)
-                            .max()
-                            .orElse(Long.MAX_VALUE);
-        }
-
-        private Stream<PathChange> changes(String path) throws IOException {
-            return history.changesOf(path, Long.MAX_VALUE, Integer.MAX_VALUE).stream();
-        }
-
-        /**
-         * Another user whose change of a file is the newest, and the node; empty if none is known.
-         */
-        Optional<String> of(String path) throws IOException {
-            return changes(path)
-                    .filter(change -> change.index() > start && isOther(change.by()))
-                    .reduce((earlier, later) -> later)
-                    .map(this::authorOf);
-        }
-
-        private String authorOf(PathChange change) {
-            String node = history.nodes().of(change.origin());
-            return authors.forPeople(change.by()) + " on " + Printable.line(node);
-        }
-
-        private boolean isOther(Author by) {
-            if (by.program().equals(Programs.ADOPTION)) {
-                return true;
-            }
-            if (by.loginUid() == Author.NO_LOGIN && by.apiUser().isEmpty()) {
-                return false;
-            }
-            String user = personOf(authors.user(by));
-            boolean isSameLogin =
-                    by.loginUid() != Author.NO_LOGIN && by.loginUid() == trial.person();
-            return !isSameLogin && !user.equals(ROOT) && !user.equals(personOf(trial.user()));
-        }
-
-        /**
-         * The name without the token that was used, and as on the machine if it is a user of that.
-         */
-        private static String personOf(String user) {
-            int token = user.indexOf('!');
-            String name = token < 0 ? user : user.substring(0, token);
-            return name.endsWith(REALM) ? name.substring(0, name.length() - REALM.length()) : name;
-        }
     }
 }

@@ -141,15 +141,15 @@ class TrialWatchTest {
 
         // then
         Until.holds("a warning", () -> lines.size() == 1);
-        assertTrue(lines.get(0).contains("will be undone in "), lines::toString);
+        assertTrue(lines.get(0).startsWith("the trial of 54321 ends in "), lines::toString);
         assertEquals("new", text("storage.cfg"));
 
         // and when
         pass(Duration.ofMinutes(1));
 
         // then
-        Until.holds("it is undone", () -> lines.size() == 2);
-        assertEquals("the changes of 54321 were undone: storage.cfg", lines.get(1));
+        Until.holds("it is undone", () -> lines.size() == 4);
+        assertEquals("reverted the edits of an unknown user: storage.cfg", lines.get(2));
         assertEquals("old", text("storage.cfg"));
         Until.holds("both know", () -> first.pending().isEmpty() && second.pending().isEmpty());
     }

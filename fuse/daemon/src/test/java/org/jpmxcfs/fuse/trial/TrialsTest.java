@@ -128,30 +128,119 @@ class TrialsTest {
     }
 
     @Test
-    void shouldKeepAndNameWhatSomebodyElseHasChanged() throws IOException {
+    void shouldRevertAndNameTheEditsOfEverybody() throws IOException {
         // given
         write(BERT, "datacenter.cfg", "before the trial");
         trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "datacenter.cfg", "new");
         write(ANNA, "storage.cfg", "new");
         write(BERT, "storage.cfg", "newer");
-        write(ANNA, "storage.cfg", "newest");
         write(SERVICE.workingFor("clara@pve!token", "PUT"), "firewall/cluster.fw", "new");
 
         // when
         Trial undone = trials.undo().orElseThrow();
 
         // then
-        assertEquals(List.of("datacenter.cfg"), undone.outcome().restored());
         assertEquals("before the trial", text("datacenter.cfg"));
-        assertEquals("newest", text("storage.cfg"));
+        assertEquals("old", text("storage.cfg"));
+        assertEquals("old", text("firewall/cluster.fw"));
+        assertEquals(
+                List.of(
+                        "the trial of 54321 has ended without confirmation: it has reverted 3 files",
+                        "reverted the edits of 54321 (vim): datacenter.cfg, storage.cfg",
+                        "reverted the edits of 54322 (vim): storage.cfg",
+                        "reverted the edits of clara@pve!token: firewall/cluster.fw"),
+                undone.outcomeLines().subList(0, 4));
+        assertEquals(undone, trials.records().find().orElseThrow().trial());
+    }
+
+    @Test
+    void shouldPreviewWhatIsRevertedAndWhyTheRestIsNot() throws IOException {
+        // given
+        write(BERT, "jobs.cfg", "before the trial");
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(BERT, "firewall/cluster.fw", "new");
+        write(ANNA, "firewall/cluster.fw", "newer");
+        write(new Author(0, Author.NO_LOGIN, 11, Programs.ADOPTION), "storage.cfg", "of b");
+        write(BERT, GUEST, "new");
+        files.by(ANNA).delete("jobs.cfg");
+        write(ANNA, "sedAbc123", "came and went");
+        files.delete("sedAbc123");
+        write(SERVICE, "nodes/a/lrm_status", "idle");
+
+        // when
+        List<ChangedFile> preview;
+        try (OpenPast past = OpenPast.upTo(node.data(), node.lastIndex())) {
+            preview = trials.preview(past);
+        }
+
+        // then
+        assertEquals(
+                List.of(
+                        "firewall/cluster.fw [54322 (vim), 54321 (vim)] reverted",
+                        "storage.cfg [root (jpmxcfs-adopt)] a node has joined, and its guests need this file",
+                        "jobs.cfg [54321 (vim)] not among the paths of this trial",
+                        GUEST + " [54322 (vim)] a trial never covers guests"),
+                preview.stream().map(TrialsTest::describe).toList());
+        assertEquals(List.of("firewall/cluster.fw"), trials.cancel().outcome().restored());
+    }
+
+    private static String describe(ChangedFile file) {
+        String end = file.reverted() ? "reverted" : file.reason();
+        return file.path() + " " + file.changedBy() + " " + end;
+    }
+
+    @Test
+    void shouldLeaveLocksAndTheStateOfHaEvenIfTheWholeTreeIsCovered() throws IOException {
+        // given
+        List<String> states =
+                List.of("ha/manager_status", "ha/crm_commands", "nodes/a/lrm_status", "sdn/.lock");
+        files.makeDirectory("ha");
+        files.makeDirectory("sdn");
+        files.makeDirectoriesAbove("priv/lock/released/");
+        write(SERVICE, "ha/manager_status", "old");
+        trials.begin(ANNA, "a", LENGTH, List.of(""));
+        for (String path : states) {
+            write(BERT, path, "new");
+        }
+        files.delete("priv/lock/released");
+        files.makeDirectory("priv/lock/ha_manager_lock");
+        write(BERT, "storage.cfg", "new");
+
+        // when
+        Trial undone = trials.cancel();
+
+        // then
+        assertEquals(List.of("storage.cfg"), undone.outcome().restored());
+        assertEquals(List.of("ha_manager_lock"), files.list("priv/lock"));
+        for (String path : states) {
+            assertEquals("new", text(path));
+        }
+    }
+
+    @Test
+    void shouldCarryOutWhatAMemberOfAnEarlierVersionHasDecided() throws IOException {
+        // given a member that has died after its decision
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "storage.cfg", "new");
+        write(BERT, "firewall/cluster.fw", "new");
+        trials.records().advance(Stage.PENDING, Stage.UNDOING);
+        String outcome =
+                ",'outcome':{'endMillis':1,'restored':['storage.cfg'],'kept':['firewall/cluster.fw: changed by bert']}}";
+        String record = Stage.UNDOING.path();
+        write(ANNA, record, text(record).replaceFirst("}$", outcome.replace('\'', '"')));
+
+        // when
+        Trial undone = trials.cancel();
+
+        // then
+        assertEquals("old", text("storage.cfg"));
         assertEquals("new", text("firewall/cluster.fw"));
-        List<String> kept = undone.outcome().kept();
-        assertEquals(2, kept.size());
-        assertTrue(
-                kept.get(0).startsWith("firewall/cluster.fw: changed by clara@pve"),
-                kept::toString);
-        assertTrue(kept.get(1).startsWith("storage.cfg: changed by 54322 (vim)"), kept::toString);
+        assertEquals(
+                List.of(
+                        "reverted: storage.cfg",
+                        "not reverted: firewall/cluster.fw: changed by bert"),
+                undone.outcomeLines().subList(1, 3));
     }
 
     @Test
@@ -175,7 +264,7 @@ class TrialsTest {
 
         // then
         String late = assertThrows(UserException.class, trials::confirm).getMessage();
-        assertTrue(late.startsWith("too late: the changes of this trial were undone"), late);
+        assertTrue(late.startsWith("too late: the changes of this trial were reverted"), late);
     }
 
     @Test
@@ -323,7 +412,11 @@ class TrialsTest {
         assertEquals(members.links(), now.links());
         assertTrue(now.configVersion() > tried.configVersion());
         assertEquals(List.of("corosync.conf"), undone.outcome().restored());
-        assertTrue(undone.outcome().kept().contains("the membership of b"), undone::toString);
+        assertTrue(
+                undone.outcome()
+                        .kept()
+                        .contains("nodes/b: the member has joined, left or been renamed"),
+                undone::toString);
         assertEquals(Set.of("a", "b", "d"), Set.copyOf(files.list("nodes")));
     }
 

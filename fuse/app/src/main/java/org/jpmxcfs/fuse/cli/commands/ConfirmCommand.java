@@ -30,10 +30,7 @@ public final class ConfirmCommand extends PrintingCommand {
     protected void run() throws IOException {
         LiveMount live = mountOption.find();
         Trial trial = TryCommand.trials(live).confirm();
-        out.println(
-                json.isWanted()
-                        ? StatusJson.tree(trial)
-                        : "the changes of " + trial.user() + " are kept");
+        out.println(json.isWanted() ? StatusJson.tree(trial) : TryCommand.confirmedText(trial));
         warn(live, trial);
     }
 

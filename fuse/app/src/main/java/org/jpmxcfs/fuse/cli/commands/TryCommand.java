@@ -16,25 +16,33 @@ import org.jpmxcfs.fuse.cli.options.TreeMountOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.TextTable;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.trial.ChangedFile;
 import org.jpmxcfs.fuse.trial.Trial;
 import org.jpmxcfs.fuse.trial.TrialFiles;
 import org.jpmxcfs.fuse.trial.Trials;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(
         name = "try",
         description = {
             "Undo the next changes, unless they are confirmed in time.",
             "Edit files as usual, with any program, on any node; then run 'jpmxcfs"
-                    + " confirm'. Guests' configurations, keys, locks and runtime state are"
-                    + " never undone, nor files that another user has changed."
+                    + " confirm'. Otherwise the covered files are reverted, whoever has edited"
+                    + " them. Guests' configurations, keys, locks, runtime state and the members"
+                    + " of the cluster are never reverted."
         },
         footer = {
             "  jpmxcfs try",
@@ -56,7 +64,9 @@ public final class TryCommand extends PrintingCommand {
             description = "How long to wait for the confirmation (default: ${DEFAULT-VALUE}).")
     private Duration length;
 
-    @Option(names = "--status", description = "Show the pending trial, or how the last one ended.")
+    @Option(
+            names = "--status",
+            description = "Show what the pending trial will revert, or how the last one ended.")
     private boolean isStatus;
 
     @Option(names = "--cancel", description = "Undo the changes now.")
@@ -78,7 +88,7 @@ public final class TryCommand extends PrintingCommand {
         if (isStatus) {
             showStatus(mount, trials);
         } else if (isCancel) {
-            cancel(trials);
+            cancel(mount, trials);
         } else {
             begin(mount, trials);
         }
@@ -122,7 +132,7 @@ public final class TryCommand extends PrintingCommand {
 
     static String beginningText(Trial trial) {
         Instant end = Instant.ofEpochMilli(trial.startMillis()).plusSeconds(trial.seconds());
-        return "changes of %s are undone at %s; keep them with 'jpmxcfs confirm'"
+        return "all edits of %s will be reverted at %s; keep them with 'jpmxcfs confirm'"
                 .formatted(String.join(", ", trial.paths()), Facts.time(end));
     }
 
@@ -130,34 +140,84 @@ public final class TryCommand extends PrintingCommand {
         out.println(json.isWanted() ? StatusJson.tree(trial) : text);
     }
 
-    private void cancel(Trials trials) throws IOException {
+    static String confirmedText(Trial trial) {
+        return "the trial of %s is confirmed: all changes are kept".formatted(trial.user());
+    }
+
+    private void cancel(LiveMount mount, Trials trials) throws IOException {
         Trial undone = trials.cancel();
-        print(undone, undone.outcomeText());
+        print(undone, String.join("\n", undone.outcomeLines()));
+        try {
+            for (String line : undone.outcomeLines()) {
+                mount.ask(Request.AddLogLine.warning(line));
+            }
+        } catch (UserException e) {
+            note("the end of the trial is not in the cluster log: " + e.getMessage());
+        }
     }
 
     private void showStatus(LiveMount mount, Trials trials) throws IOException {
         Optional<TrialFiles.Found> last = trials.records().find();
         NodeStatus.Trial pending = mount.status().trial();
-        if (json.isWanted()) {
-            out.println(
-                    pending != null
-                            ? StatusJson.tree(pending)
-                            : last.isPresent() ? StatusJson.tree(last.get()) : "{}");
-        } else if (pending != null) {
-            Facts.print(pending, false, out);
+        if (pending != null) {
+            showPending(pending, preview(mount, trials));
+        } else if (json.isWanted()) {
+            out.println(last.isPresent() ? StatusJson.tree(last.get()) : "{}");
         } else {
-            out.println(last.map(TryCommand::line).orElse("no trial is pending"));
+            out.println(last.map(TryCommand::text).orElse("no trial is pending"));
         }
     }
 
-    private static String line(TrialFiles.Found last) {
+    private Optional<List<ChangedFile>> preview(LiveMount mount, Trials trials) {
+        try (OpenPast past = OpenPast.of(mount.data())) {
+            return Optional.of(trials.preview(past));
+        } catch (IOException e) {
+            note("the authors of the changes are unknown: " + FailureText.of(e));
+            return Optional.empty();
+        }
+    }
+
+    private void showPending(NodeStatus.Trial pending, Optional<List<ChangedFile>> preview) {
+        if (json.isWanted()) {
+            ObjectNode shown = StatusJson.tree(pending);
+            preview.ifPresent(files ->
+                    shown.putArray("files").addAll(files.stream().map(StatusJson::tree).toList()));
+            out.println(shown);
+            return;
+        }
+        out.printf(
+                "the trial of %s on %s ends in %s; keep the changes with 'jpmxcfs confirm'%n",
+                pending.user(), pending.node(), DurationText.format(pending.secondsLeft()));
+        out.println("it covers " + String.join(", ", pending.paths()));
+        if (preview.isEmpty()) {
+            pending.changed().forEach(path -> out.println("changed: " + Printable.line(path)));
+        } else if (preview.get().isEmpty()) {
+            out.println("nothing has changed yet");
+        } else {
+            printFiles(preview.get());
+        }
+    }
+
+    private void printFiles(List<ChangedFile> files) {
+        TextTable table = new TextTable("FILE", "CHANGED BY", "AT THE END");
+        for (ChangedFile file : files) {
+            table.add(
+                    List.of(
+                            Printable.line(file.path()),
+                            file.changedBy().isEmpty() ? "-" : String.join(", ", file.changedBy()),
+                            file.reverted() ? "reverted" : "not reverted: " + file.reason()));
+        }
+        table.print(out);
+    }
+
+    private static String text(TrialFiles.Found last) {
         String what =
                 switch (last.stage()) {
                     case PENDING -> beginningText(last.trial());
-                    case UNDOING -> "the changes are being undone";
-                    case UNDONE -> last.trial().outcomeText();
-                    case CONFIRMED -> "the changes of " + last.trial().user() + " were confirmed";
+                    case UNDOING -> "the changes are being reverted";
+                    case UNDONE -> String.join("\n", last.trial().outcomeLines());
+                    case CONFIRMED -> confirmedText(last.trial());
                 };
-        return last.stage().isLast() ? "no trial is pending; of the last one, " + what : what;
+        return last.stage().isLast() ? "no trial is pending; " + what : what;
     }
 }

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.http.api;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -16,9 +17,11 @@ import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.status.ChangeTimes;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -79,6 +82,11 @@ public record ApiContext(
                 files.by(by)
                         .readInOneLook(
                                 now -> planning.of(reader, new RestorationTarget(now, api))));
+    }
+
+    Trials trials(Author by) {
+        return new Trials(
+                files.by(by), () -> OpenPast.upTo(data, appliedIndex()), InstantSource.system());
     }
 
     /** Why an answer about the present may be outdated; empty while the node records. */

@@ -1,16 +1,15 @@
 package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.trial.Trial;
@@ -111,11 +110,7 @@ record ChangeEndpoints(ApiContext context) {
                     case "undo" -> false;
                     default -> throw Problem.of(400, "action is 'confirm' or 'undo'");
                 };
-        Trials trials =
-                new Trials(
-                        context.files().by(request.caller().by()),
-                        () -> OpenPast.upTo(context.data(), context.appliedIndex()),
-                        InstantSource.system());
+        Trials trials = context.trials(request.caller().by());
         Trial trial;
         try {
             trial = isKept ? trials.confirm() : trials.cancel();
@@ -127,6 +122,19 @@ record ChangeEndpoints(ApiContext context) {
                 request.caller().name(),
                 trial.user(),
                 isKept ? "kept" : "undone");
+        if (!isKept) {
+            logOutcome(trial);
+        }
         return ApiJson.answer(ApiJson.object().put("user", trial.user()).put("kept", isKept));
+    }
+
+    private void logOutcome(Trial trial) {
+        try {
+            for (String line : trial.outcomeLines()) {
+                context.handlers().ask(Request.AddLogLine.warning(line));
+            }
+        } catch (IOException e) {
+            LOG.warn("the end of the trial is not in the cluster log: {}", e.getMessage());
+        }
     }
 }

@@ -15,6 +15,9 @@ import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.trial.ChangedFile;
+import org.jpmxcfs.fuse.trial.Trials;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
@@ -31,7 +34,20 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
         ObjectNode answer = StatusJson.tree(status);
         StatusJson.addMillis(answer);
         status.whyNotRecording().ifPresent(reason -> answer.put("whyNotRecording", reason));
+        if (answer.get("trial") instanceof ObjectNode trial) {
+            addChangedFiles(trial);
+        }
         return ApiJson.answer(answer);
+    }
+
+    private void addChangedFiles(ObjectNode trial) {
+        try {
+            Trials trials = context.trials(Author.UNKNOWN);
+            List<ChangedFile> files = context.read(history -> history.readPast(trials::preview));
+            trial.putArray("files").addAll(files.stream().map(StatusJson::tree).toList());
+        } catch (IOException unreadable) {
+            // The status must answer without the history, and 'changed' has the paths.
+        }
     }
 
     WebResponse health(ApiRequest request) throws IOException {

@@ -53,7 +53,8 @@ class TrialIT {
                 () ->
                         run("try", 3, "--status")
                                 .out()
-                                .endsWith(" firewall/cluster.fw, storage.cfg\n"));
+                                .matches(
+                                        "(?s).*\nfirewall/cluster.fw .* on \\S+3 +reverted\nstorage.cfg .* reverted\n"));
 
         // when
         cluster.member(1).kill();
@@ -74,7 +75,9 @@ class TrialIT {
         cluster.member(1).start();
         cluster.awaitQuorate();
         cluster.awaitEqual();
-        Until.holds("it says so", () -> run("try", 1, "--status").out().contains("were undone"));
+        Until.holds(
+                "it says so",
+                () -> run("try", 1, "--status").out().contains("it has reverted 2 files"));
     }
 
     @Test
@@ -89,10 +92,49 @@ class TrialIT {
         run("try", 3, "--for=1s", "firewall");
         Until.holds(
                 "a later trial is over",
-                () -> run("try", 3, "--status").out().contains("there were none"));
+                () -> run("try", 3, "--status").out().contains("no file was reverted"));
 
         // then
         assertEquals("new", Files.readString(cluster.member(3).path("storage.cfg")));
+    }
+
+    @Test
+    void shouldNameTheEditOfAColleagueAndBringItBackByOneUndo() throws Exception {
+        // given
+        Path storages = cluster.member(2).path("storage.cfg");
+        Path firewall = cluster.member(1).path("firewall/cluster.fw");
+        run("try", 1, "--for=10m");
+        patiently(() -> Files.writeString(firewall, "[OPTIONS]\nenable: 1\n"));
+        String colleague = "dir: nas\n\tpath /mnt/nas\n";
+        CommandRun.of(
+                        "sh",
+                        "-ec",
+                        "echo 54322 >/proc/self/loginuid; printf %s \"$1\" >\"$0\"",
+                        storages.toString(),
+                        colleague)
+                .requireSuccess();
+        cluster.awaitEqual();
+        Until.holds(
+                "the status names the colleague",
+                () -> run("try", 1, "--status", "--json").out().contains("[\"54322 (sh) on "));
+
+        // when
+        String said = run("try", 1, "--cancel").out();
+
+        // then
+        String named = "(?s).*reverted the edits of 54322 \\(sh\\) on \\S+: storage.cfg\n.*";
+        assertTrue(said.matches(named), said);
+        awaitText("old", storages);
+        Until.holds("the cluster log says so", () -> run("log", 3).out().matches(named));
+
+        // and when
+        String row = run("history", 2, "storage.cfg", "-n", "1").out().lines().toList().get(1);
+        run("undo", 2, row.strip().split(" +", -1)[1], "storage.cfg", "--yes");
+
+        // then
+        assertEquals(colleague, Files.readString(storages));
+        cluster.awaitEqual();
+        assertEquals("old", Files.readString(firewall));
     }
 
     @Test

@@ -15,7 +15,7 @@ export function trialCard(trial) {
     <section class="card trial" aria-label="Changes on trial">
       <h2>Changes on trial, undone in ${duration(trial.secondsLeft * 1000)}</h2>
       <p>Begun by <b>${trial.user}</b> on ${trial.node}.</p>
-      ${fileList(trial.changed, 'Nothing has changed yet.')}
+      ${trial.files?.length ? trialFiles(trial.files) : fileList(trial.changed, 'Nothing has changed yet.')}
       <footer>
         <button @click=${() => end('undo')}>Undo them now</button>
         <button class="primary" @click=${() => end('confirm')}>Keep them</button>
@@ -23,10 +23,16 @@ export function trialCard(trial) {
     </section>`;
 }
 
+function trialFiles(files) {
+  return html`<ul class="differing">${files.map(({ path, changedBy, reverted, reason }) => html`
+    <li><a href=${address('files', path)}>${pathText(path)}</a>${changedBy.length ? `, changed by ${changedBy.join(', ')}` : ''}:
+      ${reverted ? 'will be reverted' : `will not be reverted (${reason})`}</li>`)}</ul>`;
+}
+
 async function end(action) {
   try {
     const { user, kept } = await order('trial', { action });
-    tell(`The changes of ${user} are ${kept ? 'kept' : 'undone'}.`);
+    tell(`The trial of ${user} has ended: ${kept ? 'all changes are kept' : 'the cluster log lists what was reverted'}.`);
   } catch (problem) {
     report(problem);
   }
