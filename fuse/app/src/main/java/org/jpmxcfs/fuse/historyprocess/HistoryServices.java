@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.historyprocess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.LocalTime;
@@ -20,6 +19,7 @@ import org.jpmxcfs.fuse.control.LinkRequests.Role;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.health.LostTree;
 import org.jpmxcfs.fuse.history.change.ChangeMark;
 import org.jpmxcfs.fuse.history.git.baseline.BaselineMonitor;
 import org.jpmxcfs.fuse.history.mail.AlertMail;
@@ -43,6 +43,8 @@ import org.jpmxcfs.fuse.tab.TabRequests;
 import org.jpmxcfs.fuse.tab.TabWatch;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.tree.Tree;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the services of the history process, gives each request its handler, and stops them. */
 final class HistoryServices {
@@ -171,6 +173,7 @@ final class HistoryServices {
         handlers.answer(Request.Status.class, daemon.link()::ask);
         handlers.answer(Request.CheckHealth.class, daemon.link()::ask);
         handlers.answer(Request.Flush.class, daemon.link()::ask);
+        handlers.answer(Request.AddLogLine.class, daemon.link()::ask);
         boolean hasMount = settings.role() == Role.NODE;
         handlers.answer(
                 Request.Run.class,
@@ -225,11 +228,25 @@ final class HistoryServices {
     }
 
     private LinkRequests.Checked check(LinkRequests.Check request) throws IOException {
-        byte[] json = findings.json();
+        Findings found = Findings.of(findings.faults());
+        ObjectNode json = StatusJson.tree(found);
+        Optional<String> lostTree = lostTree();
+        lostTree.ifPresent(warning -> json.put("lostTree", warning));
         return new LinkRequests.Checked(
-                StatusJson.read(json, Findings.class).count(),
-                new String(json, StandardCharsets.UTF_8),
-                request.changeCount());
+                found.count(), StatusJson.text(json), request.changeCount(), lostTree.orElse(null));
+    }
+
+    private Optional<String> lostTree() {
+        Tree present = tree.caughtUp();
+        try {
+            return LostTree.isPossible(present)
+                    ? history.read(
+                            ProgressListener.NONE,
+                            reader -> reader.readPast(past -> LostTree.warning(present, past)))
+                    : Optional.empty();
+        } catch (IOException unreadable) {
+            return Optional.empty(); // a damaged history has its own warning
+        }
     }
 
     private Request.WebAddress admit(LinkRequests.Admit request) throws RefusedException {

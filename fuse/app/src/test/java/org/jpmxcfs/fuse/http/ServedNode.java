@@ -74,7 +74,8 @@ final class ServedNode implements AutoCloseable {
         Handlers handlers = new Handlers();
         handlers.answer(Request.Status.class, request -> status());
         handlers.answer(
-                Request.CheckHealth.class, request -> HealthCheck.of(status(), false, files, 0));
+                Request.CheckHealth.class,
+                request -> HealthCheck.of(status(), false, files, 0, Optional.empty()));
         history =
                 HistoryService.resident(
                         data,

@@ -111,8 +111,10 @@ public final class LinkRequests {
      *
      * @param count the findings that are no hints
      * @param json the content of the hidden file {@code .jpmxcfs-check}
+     * @param lostTree the warning that a replaced database has removed the configuration, which
+     *     {@code json} has under the same name; null if there is none
      */
-    public record Checked(long count, String json, long changeCount) {}
+    public record Checked(long count, String json, long changeCount, String lostTree) {}
 
     /** As {@link Request.AllowLogin}, with the user whom the daemon has identified. */
     @JsonTypeName("admit")

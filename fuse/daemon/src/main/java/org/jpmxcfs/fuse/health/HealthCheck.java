@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import org.jpmxcfs.fuse.backup.BackupRecord;
 import org.jpmxcfs.fuse.cluster.rename.NodeRename;
@@ -31,12 +32,21 @@ public final class HealthCheck {
      *
      * @param isOfSystem whether Proxmox on this machine uses it
      * @param findings the number of those of {@code jpmxcfs check}; 0 if it is unknown
+     * @param lostTree see {@link LostTree#warning}
      */
     public static Health of(
-            NodeStatus status, boolean isOfSystem, SharedFiles tree, long findings) {
+            NodeStatus status,
+            boolean isOfSystem,
+            SharedFiles tree,
+            long findings,
+            Optional<String> lostTree) {
         HealthReport report = new HealthReport();
         DataDirectory data = new DataDirectory(Path.of(status.daemon().dataDir()));
         report.addStatus(status, Instant.now().getEpochSecond());
+        // A node without quorum may still get the tree from the others.
+        if (!Boolean.FALSE.equals(status.quorate())) {
+            lostTree.ifPresent(text -> report.add(Level.WARNING, text));
+        }
         if (!addUnfinished(report, data) && isOfSystem) {
             addUnknownGuests(report, tree);
         }

@@ -139,7 +139,6 @@ final class NodeServices extends NodePart {
         addCommonHandlers(handlers);
         history.addRelays(handlers, new HealthShortcut(config, this::health)::answer);
         handlers.answer(Request.AllowLogin.class, this::allowLogin);
-        handlers.carryOut(Request.AddLogLine.class, this::addLogLine);
         handlers.carryOut(Request.MountReadOnly.class, this::mountReadOnly);
         handlers.carryOut(Request.Verify.class, request -> engine.ordering().verify());
         handlers.carryOut(Request.MoveLeader.class, request -> engine.ordering().moveLeader());
@@ -154,6 +153,7 @@ final class NodeServices extends NodePart {
     /** What commands ask, whether they run in the history process or in one of their own. */
     private void addCommonHandlers(Handlers to) {
         to.carryOut(Request.Flush.class, request -> flush());
+        to.carryOut(Request.AddLogLine.class, this::addLogLine);
         to.answer(Request.Status.class, request -> status(history.report(REPORT_WITHIN)));
         to.answer(Request.CheckHealth.class, request -> health());
     }
@@ -313,7 +313,12 @@ final class NodeServices extends NodePart {
         long findingCount = checked.map(LinkRequests.Checked::count).orElse(0L);
         LinkRequests.Report report = history.report(REPORT_WITHIN);
         Health health =
-                HealthCheck.of(status(report), isOfSystem(), storage.files(null), findingCount);
+                HealthCheck.of(
+                        status(report),
+                        isOfSystem(),
+                        storage.files(null),
+                        findingCount,
+                        checked.map(LinkRequests.Checked::lostTree));
         long pid = ProcessHandle.current().pid();
         health =
                 JavaCheck.addTo(

@@ -68,7 +68,7 @@ class LinkTest {
     void shouldRefuseAReplyThatIsTooLargeAndGoOn() throws IOException {
         childHandlers.answer(
                 LinkRequests.Check.class,
-                request -> new LinkRequests.Checked(1, "x".repeat(9 << 20), 0));
+                request -> new LinkRequests.Checked(1, "x".repeat(9 << 20), 0, null));
         childHandlers.carryOut(LinkRequests.Stop.class, request -> {});
         DaemonThreads.create("child", child::receive).start();
 

@@ -72,7 +72,7 @@ class CheckResultsTest {
         Until.holds(
                 "further looks",
                 () -> {
-                    assertEquals(Optional.of(new Checked(7, "{}", 1)), checks.awaitCheck(1));
+                    assertEquals(Optional.of(new Checked(7, "{}", 1, null)), checks.awaitCheck(1));
                     assertTrue(checks.lastFindings(1).isPresent());
                     return lookCount.get() >= before + 5;
                 });

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
@@ -20,6 +22,7 @@ import org.jpmxcfs.fuse.health.HealthReport.Level;
 import org.jpmxcfs.fuse.health.VersionCheck;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.node.NodeConfig;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.UserException;
@@ -68,20 +71,25 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
             return isOfSystem ? VersionCheck.addTo(health, mount.status().daemon()) : health;
         }
         // Another user than root sees less, but needs an answer, too.
+        LastCheck check = lastCheck(mount.point());
         return HealthCheck.of(
                 mount.status(),
                 isOfSystem,
                 new MountedFiles(mount.point()),
-                findings(mount.point()));
+                new Findings(check.findings()).count(),
+                Optional.ofNullable(check.lostTree()));
     }
 
-    private static long findings(Path mountPoint) {
+    /** The content of {@link MountPoints#CHECK_FILE}. */
+    private record LastCheck(List<Finding> findings, String lostTree) {}
+
+    private static LastCheck lastCheck(Path mountPoint) {
         try {
             byte[] json = Files.readAllBytes(mountPoint.resolve(MountPoints.CHECK_FILE));
-            return StatusJson.read(json, Findings.class).count();
+            return StatusJson.read(json, LastCheck.class);
         } catch (IOException unreadable) {
             // This user may not read it, or a past state or an older daemon has none.
-            return 0;
+            return new LastCheck(List.of(), null);
         }
     }
 
