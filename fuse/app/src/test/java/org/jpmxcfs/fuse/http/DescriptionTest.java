@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
@@ -173,6 +174,26 @@ class DescriptionTest {
         assertTrue(parse(answer.body()).get("kept").asBoolean());
         String undo = "{\"action\":\"undo\"}";
         assertEquals(409, client.send("POST", "/api/v1/trial", undo).statusCode());
+    }
+
+    @Test
+    void shouldNameTheAuthorsOfATrialInTheStatusAndInTheClusterLog() throws Exception {
+        // given
+        List<String> paths = List.of("storage.cfg");
+        new Trials(node.files(), () -> OpenPast.of(new DataDirectory(dir)), InstantSource.system())
+                .begin(Author.UNKNOWN, "node1", Duration.ofMinutes(5), paths);
+        node.files().by(new Author(0, 54_321, 8, "vim")).replace("storage.cfg", new byte[] {'#'});
+        node.show(new NodeStatus.Trial("root", "node1", 300, paths, paths));
+
+        // when
+        JsonNode status = client.json("/status");
+        client.send("POST", "/api/v1/trial", "{\"action\":\"undo\"}");
+
+        // then
+        requireValid(schema("/status", "get"), status);
+        assertEquals("54321 (vim)", status.at("/trial/files/0/changedBy/0").asString());
+        assertTrue(status.at("/trial/files/0/reverted").asBoolean());
+        assertEquals("reverted the edits of 54321 (vim): storage.cfg", node.logged.get(1));
     }
 
     @Test

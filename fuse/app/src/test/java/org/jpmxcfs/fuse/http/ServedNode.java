@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -63,7 +65,9 @@ final class ServedNode implements AutoCloseable {
     private final SequencedFiles files;
     private volatile long delayNanos;
     private volatile String interruption = "";
+    private volatile NodeStatus.Trial trial; // null unless a test sets it
     final int port;
+    final List<String> logged = new CopyOnWriteArrayList<>();
     final AtomicInteger lookCount = new AtomicInteger();
 
     ServedNode(Path directory) throws IOException {
@@ -76,6 +80,7 @@ final class ServedNode implements AutoCloseable {
         handlers.answer(
                 Request.CheckHealth.class,
                 request -> HealthCheck.of(status(), false, files, 0, Optional.empty()));
+        handlers.carryOut(Request.AddLogLine.class, request -> logged.add(request.text()));
         history =
                 HistoryService.resident(
                         data,
@@ -110,6 +115,11 @@ final class ServedNode implements AutoCloseable {
         interruption = reason;
     }
 
+    /** From now on, the status has this trial. */
+    void show(NodeStatus.Trial pending) {
+        trial = pending;
+    }
+
     /** In the history process, each look at the tree's files is a round trip to the daemon. */
     private Tree countedTree() {
         lookCount.incrementAndGet();
@@ -133,7 +143,7 @@ final class ServedNode implements AutoCloseable {
                         ""),
                 new NodeStatus.Database(1, 0, 0, true, 0, 0, 0, null, "", ""),
                 NodeStatus.Ipc.NONE,
-                null,
+                trial,
                 null,
                 null,
                 new NodeStatus.Server("http://127.0.0.1:" + port, ""),

@@ -113,7 +113,7 @@ public final class TryCommand extends PrintingCommand {
         for (String path : covered) {
             trials.absence(path).ifPresent(this::note);
         }
-        print(trial, beginningText(trial));
+        print(trial, List.of(beginningText(trial)));
     }
 
     /** Begins a trial on behalf of this process, and names members that take no part in it. */
@@ -136,8 +136,12 @@ public final class TryCommand extends PrintingCommand {
                 .formatted(String.join(", ", trial.paths()), Facts.time(end));
     }
 
-    private void print(Trial trial, String text) {
-        out.println(json.isWanted() ? StatusJson.tree(trial) : text);
+    private void print(Trial trial, List<String> lines) {
+        if (json.isWanted()) {
+            out.println(StatusJson.tree(trial));
+        } else {
+            lines.forEach(out::println);
+        }
     }
 
     static String confirmedText(Trial trial) {
@@ -146,7 +150,7 @@ public final class TryCommand extends PrintingCommand {
 
     private void cancel(LiveMount mount, Trials trials) throws IOException {
         Trial undone = trials.cancel();
-        print(undone, String.join("\n", undone.outcomeLines()));
+        print(undone, undone.outcomeLines());
         try {
             for (String line : undone.outcomeLines()) {
                 mount.ask(Request.AddLogLine.warning(line));
@@ -164,7 +168,10 @@ public final class TryCommand extends PrintingCommand {
         } else if (json.isWanted()) {
             out.println(last.isPresent() ? StatusJson.tree(last.get()) : "{}");
         } else {
-            out.println(last.map(TryCommand::text).orElse("no trial is pending"));
+            if (last.map(found -> found.stage().isLast()).orElse(true)) {
+                out.println("no trial is pending");
+            }
+            last.map(TryCommand::lines).orElse(List.of()).forEach(out::println);
         }
     }
 
@@ -210,14 +217,12 @@ public final class TryCommand extends PrintingCommand {
         table.print(out);
     }
 
-    private static String text(TrialFiles.Found last) {
-        String what =
-                switch (last.stage()) {
-                    case PENDING -> beginningText(last.trial());
-                    case UNDOING -> "the changes are being reverted";
-                    case UNDONE -> String.join("\n", last.trial().outcomeLines());
-                    case CONFIRMED -> confirmedText(last.trial());
-                };
-        return last.stage().isLast() ? "no trial is pending; " + what : what;
+    private static List<String> lines(TrialFiles.Found last) {
+        return switch (last.stage()) {
+            case PENDING -> List.of(beginningText(last.trial()));
+            case UNDOING -> List.of("the changes are being reverted");
+            case UNDONE -> last.trial().outcomeLines();
+            case CONFIRMED -> List.of(confirmedText(last.trial()));
+        };
     }
 }
