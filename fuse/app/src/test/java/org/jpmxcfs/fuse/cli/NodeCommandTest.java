@@ -321,6 +321,25 @@ class NodeCommandTest {
     }
 
     @Test
+    void shouldSayWhereTheHistoryOfARestoredMemberIs() throws Exception {
+        // given
+        write(old, "etc/corosync/corosync.conf", CONF);
+        change(old, "corosync.conf", CONF);
+        change(old, GUEST, "memory: 1024");
+        requireSuccess(backUpWith(archive.toString(), "--unencrypted", "--with-history"));
+        Path unpacked = fresh.resolve("unpacked");
+
+        // when
+        CommandRun plan = restore("--dry-run");
+        requireSuccess(run("node", "restore", archive.toString(), "--into=" + unpacked));
+
+        // then
+        assertTrue(plan.out().contains("'jpmxcfs history --data-dir=DIR'"), plan::toString);
+        CommandRun history = CommandRun.of("history", "--data-dir=" + unpacked);
+        assertTrue(history.out().contains(" 100 "), history::toString);
+    }
+
+    @Test
     void shouldAdviseAStartUnderTheNameOfTheNodeIfTheHostHasAnother() throws Exception {
         // given
         write(old, "etc/hostname", "vm\n");

@@ -183,6 +183,10 @@ final class NodeBackupCommand extends PrintingCommand {
                 record.end(recordFile, now, shared);
             }
             report(manifest, archive, files.leftOut());
+            if (withHistory && !isRegular && manifest.kind() != Manifest.Kind.SINGLE) {
+                note(
+                        "a restored member of a cluster begins a new history; 'jpmxcfs node restore --into=DIR' unpacks this one");
+            }
         }
     }
 
