@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -182,7 +183,9 @@ class DescriptionTest {
         List<String> paths = List.of("storage.cfg");
         new Trials(node.files(), () -> OpenPast.of(new DataDirectory(dir)), InstantSource.system())
                 .begin(Author.UNKNOWN, "node1", Duration.ofMinutes(5), paths);
-        node.files().by(new Author(0, 54_321, 8, "vim")).replace("storage.cfg", new byte[] {'#'});
+        ((SequencedFiles) node.files())
+                .by(new Author(0, 54_321, 8, "vim"))
+                .replace("storage.cfg", new byte[] {'#'});
         node.show(new NodeStatus.Trial("root", "node1", 300, paths, paths));
 
         // when

@@ -212,7 +212,7 @@ public final class TryCommand extends PrintingCommand {
                     List.of(
                             Printable.line(file.path()),
                             file.changedBy().isEmpty() ? "-" : String.join(", ", file.changedBy()),
-                            file.reverted() ? "reverted" : "not reverted: " + file.reason()));
+                            file.reverted() ? "will be reverted" : "will stay: " + file.reason()));
         }
         table.print(out);
     }

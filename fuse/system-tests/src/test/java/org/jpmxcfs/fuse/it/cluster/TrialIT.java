@@ -54,7 +54,7 @@ class TrialIT {
                         run("try", 3, "--status")
                                 .out()
                                 .matches(
-                                        "(?s).*\nfirewall/cluster.fw .* on \\S+3 +reverted\nstorage.cfg .* reverted\n"));
+                                        "(?s).*\nfirewall/cluster.fw .* on \\S+3 +will be reverted\nstorage.cfg .* reverted\n"));
 
         // when
         cluster.member(1).kill();

@@ -26,7 +26,7 @@ export function trialCard(trial) {
 function trialFiles(files) {
   return html`<ul class="differing">${files.map(({ path, changedBy, reverted, reason }) => html`
     <li><a href=${address('files', path)}>${pathText(path)}</a>${changedBy.length ? `, changed by ${changedBy.join(', ')}` : ''}:
-      ${reverted ? 'will be reverted' : `will not be reverted (${reason})`}</li>`)}</ul>`;
+      ${reverted ? 'will be reverted' : `will stay (${reason})`}</li>`)}</ul>`;
 }
 
 async function end(action) {
