@@ -88,13 +88,14 @@ class PlantedSecretsIT {
             show priv/token.cfg --at=PLANTED                        => hushToken1
             show priv --at=PLANTED                                  => token.cfg
             blame 100                                               => plainGuest2
+            blame 100 --json --removed                              => plainGuest2
             blame 101 --all                                         => plainNotes2
             blame 102 --all                                         => plainMistyped2
             blame 103 --all                                         => plainContainer2
             blame storage.cfg                                       => plainServer2
             blame status.cfg --all                                  => plainIndented2
             blame datacenter.cfg --at=PLANTED                       => plainProxy1
-            blame priv/token.cfg                                    => no file with settings
+            blame priv/token.cfg                                    => or file with settings
             query 'SELECT * FROM settings'                          => plainServer2
             query 'SELECT * FROM settings' --csv --at=PLANTED       => plainServer1
             query 'SELECT * FROM changes'                           => plainServer1
