@@ -6,8 +6,10 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Iterator;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -51,8 +53,13 @@ public final class ClusterLock {
 
     @FunctionalInterface
     public interface Work<T> {
-        /** The files renew the lock, and refuse every access once another program has it. */
+        /** The files renew the lock, and refuse an access once another program has it. */
         T run(SharedFiles files) throws IOException;
+    }
+
+    @FunctionalInterface
+    private interface Check {
+        void before(List<Object> arguments) throws IOException;
     }
 
     ClusterLock(
@@ -90,15 +97,42 @@ public final class ClusterLock {
                 pathsByLock.put(nameFor(path), path);
             }
         }
-        return holdEach(files, pathsByLock.values().iterator(), work);
+        if (pathsByLock.isEmpty()) {
+            return work.run(files);
+        }
+        Map<String, ClusterLock> held = new LinkedHashMap<>(); // by name, the oldest first
+        try {
+            for (Map.Entry<String, String> next : pathsByLock.entrySet()) {
+                ClusterLock lock = ofFile(files, next.getValue(), LockSupport::parkNanos);
+                lock.take();
+                held.put(next.getKey(), lock);
+                requireHeld(held, List.of());
+            }
+            return work.run(checked(files, arguments -> requireHeld(held, arguments)));
+        } finally {
+            held.values().forEach(ClusterLock::release);
+        }
     }
 
-    private static <T> T holdEach(SharedFiles files, Iterator<String> paths, Work<T> work)
+    /**
+     * An undo may hold thousands of locks. So an access checks only those of its own paths, and the
+     * oldest one, which expires first. When that one is due, all are renewed.
+     */
+    private static void requireHeld(Map<String, ClusterLock> held, List<Object> arguments)
             throws IOException {
-        return paths.hasNext()
-                ? ofFile(files, paths.next(), LockSupport::parkNanos)
-                        .hold(locked -> holdEach(locked, paths, work))
-                : work.run(files);
+        ClusterLock oldest = held.values().iterator().next();
+        if (oldest.isDue()) {
+            for (ClusterLock lock : held.values()) {
+                lock.renew();
+            }
+        }
+        oldest.requireHeld();
+        for (Object argument : arguments) {
+            ClusterLock own = argument instanceof String path ? held.get(nameFor(path)) : null;
+            if (own != null && !own.equals(oldest)) {
+                own.requireHeld();
+            }
+        }
     }
 
     private static boolean isUsedFor(String path) {
@@ -127,6 +161,16 @@ public final class ClusterLock {
 
     /** Does some work under the lock; fails when that is not free within 10 s, or was lost. */
     public <T> T hold(Work<T> work) throws IOException {
+        take();
+        try {
+            return work.run(
+                    checked(files, arguments -> requireHeld(Map.of(path, this), List.of())));
+        } finally {
+            release();
+        }
+    }
+
+    private void take() throws IOException {
         for (int i = 0; !tryTake(); i++) {
             if (i == TRIES) {
                 throw new UserException(
@@ -134,11 +178,6 @@ public final class ClusterLock {
                                 .formatted(subject, path));
             }
             pauseNanos.accept(PAUSE_NANOS);
-        }
-        try {
-            return work.run(lockedFiles());
-        } finally {
-            release();
         }
     }
 
@@ -164,19 +203,24 @@ public final class ClusterLock {
         return true;
     }
 
-    private SharedFiles locked() throws IOException {
+    private boolean isDue() {
+        return nanoClock.getAsLong() - renewedNanos > RENEWAL_NANOS;
+    }
+
+    /** The check comes last, and so covers the time up to the renewal. */
+    private void renew() throws IOException {
         long beganNanos = nanoClock.getAsLong();
-        if (beganNanos - renewedNanos > RENEWAL_NANOS) {
-            // Before the check, which then covers the time up to here.
-            files.setLockTime(path, Instant.now().getEpochSecond());
-            renewedNanos = beganNanos;
-        }
+        files.setLockTime(path, Instant.now().getEpochSecond());
+        renewedNanos = beganNanos;
+        requireHeld();
+    }
+
+    private void requireHeld() throws IOException {
         if (files.inode(path) != inode) {
             throw new UserException(
                     "%s: this command was held up for so long that its lock %s expired; run it again"
                             .formatted(subject, path));
         }
-        return files;
     }
 
     /** Releases the lock, also during a change of leader, unless another program has it now. */
@@ -193,8 +237,8 @@ public final class ClusterLock {
         }
     }
 
-    /** The files for as long as the lock is held: each access checks that first. */
-    private SharedFiles lockedFiles() {
+    /** The files for as long as some locks are held: each access runs their check first. */
+    private static SharedFiles checked(SharedFiles files, Check check) {
         return (SharedFiles)
                 Proxy.newProxyInstance(
                         SharedFiles.class.getClassLoader(),
@@ -203,8 +247,9 @@ public final class ClusterLock {
                             if (method.isDefault()) {
                                 return InvocationHandler.invokeDefault(proxy, method, arguments);
                             }
+                            check.before(arguments == null ? List.of() : Arrays.asList(arguments));
                             try {
-                                return method.invoke(locked(), arguments);
+                                return method.invoke(files, arguments);
                             } catch (InvocationTargetException e) {
                                 throw e.getCause();
                             }

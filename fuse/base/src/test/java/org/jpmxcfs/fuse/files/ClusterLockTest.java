@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.log.util.UserException;
@@ -81,6 +82,33 @@ class ClusterLockTest {
         List<String> held = ClusterLock.holdFor(files, paths, locked -> locked.list("priv/lock"));
 
         assertEquals(List.of("domain-ha", "firewall-vm-7"), held.stream().sorted().toList());
+        assertEquals(List.of(), files.list("priv/lock"));
+    }
+
+    @Test
+    void shouldHoldHundredsOfLocksAndRefuseAFileWhoseOwnLockIsLost() throws IOException {
+        files.makeDirectoriesAbove(PATH);
+        files.makeDirectory("firewall");
+        List<String> paths =
+                IntStream.range(100, 400).mapToObj(id -> "firewall/" + id + ".fw").toList();
+
+        UserException refusal =
+                assertThrows(
+                        UserException.class,
+                        () ->
+                                ClusterLock.holdFor(
+                                        files,
+                                        paths,
+                                        locked -> {
+                                            files.delete("priv/lock/firewall-vm-399");
+                                            for (String path : paths) {
+                                                locked.replace(path, new byte[1]);
+                                            }
+                                            return true;
+                                        }));
+
+        assertTrue(refusal.getMessage().startsWith("firewall/399.fw: "), refusal.getMessage());
+        assertEquals(299, files.list("firewall").size());
         assertEquals(List.of(), files.list("priv/lock"));
     }
 
