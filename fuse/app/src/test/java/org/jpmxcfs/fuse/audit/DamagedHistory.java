@@ -43,6 +43,7 @@ import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.StoredHistory;
 import org.jpmxcfs.fuse.retention.Retention;
@@ -429,7 +430,14 @@ final class DamagedHistory {
         present.write(path, before);
         assertEquals(
                 after,
-                written(history.planRestore(path, file.indexAfter(), target, false)),
+                written(
+                        history.planRestore(
+                                        new Subject.OfPath(path),
+                                        file.indexAfter(),
+                                        Optional.empty(),
+                                        target,
+                                        false)
+                                .files()),
                 "restore");
         present.write(path, after);
         try {

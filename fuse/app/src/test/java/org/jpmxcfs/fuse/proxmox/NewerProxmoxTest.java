@@ -39,6 +39,7 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.undo.reversal.ApiUpdate;
 import org.jpmxcfs.fuse.history.undo.reversal.SettingMerge;
 import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.RecordedHistory.Step;
@@ -420,7 +421,14 @@ class NewerProxmoxTest {
             try (OpenPast past = OpenPast.of(node.data())) {
                 Moment moment = Moment.after(numbers.get(position));
                 return after(
-                        RestorationPlan.of(past, "", moment, target(), true, this::view, NONE));
+                        RestorationPlan.of(
+                                past,
+                                Subject.OfPath.EVERYTHING,
+                                moment,
+                                target(),
+                                true,
+                                this::view,
+                                NONE));
             }
         }
 

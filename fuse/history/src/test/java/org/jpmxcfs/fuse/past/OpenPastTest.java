@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -78,7 +79,7 @@ class OpenPastTest {
         assertEquals(
                 List.of("REPLACE firewall/cluster.fw 5", "CREATE firewall/same.fw 0"),
                 actions.stream().map(a -> a.kind() + " " + a.path() + " " + a.sizeNow()).toList());
-        assertEquals(Set.of("firewall/later.fw"), plan.kept());
+        assertEquals(Set.of("firewall/later.fw"), plan.kept().keySet());
 
         // and when it is carried out
         actions.forEach(action -> assertEquals(Optional.empty(), plan.carryOut(action)));
@@ -218,7 +219,7 @@ class OpenPastTest {
         plan.actions().forEach(action -> assertEquals(Optional.empty(), plan.carryOut(action)));
 
         // then
-        assertEquals(Set.of(), plan.kept());
+        assertEquals(Set.of(), plan.kept().keySet());
         assertEquals(List.of(), plan("", true).actions());
         assertEquals("cores: 1", text("nodes/b/qemu-server/100.conf"));
         assertEquals("same", text("firewall/same.fw"));
@@ -252,17 +253,17 @@ class OpenPastTest {
     @Test
     void shouldRemoveAgainWhatWasNotThereOnlyIfExact() throws IOException {
         // given
-        node.write("later.cfg", "x");
+        node.write("later.txt", "x");
 
         // when
-        RestorationPlan plan = plan("later.cfg", true);
+        RestorationPlan plan = plan("later.txt", true);
         plan.actions().forEach(action -> assertEquals(Optional.empty(), plan.carryOut(action)));
 
         // then
         assertEquals(List.of(Kind.DELETE), plan.actions().stream().map(a -> a.kind()).toList());
-        assertEquals(Optional.empty(), node.files().read("later.cfg"));
-        node.write("later.cfg", "x");
-        assertThrows(UserException.class, () -> plan("later.cfg"));
+        assertEquals(Optional.empty(), node.files().read("later.txt"));
+        node.write("later.txt", "x");
+        assertThrows(UserException.class, () -> plan("later.txt"));
     }
 
     @Test
@@ -382,7 +383,7 @@ class OpenPastTest {
 
         // when, then
         assertEquals(List.of(), plan("").actions());
-        assertEquals(Set.of("corosync.conf"), plan("").kept());
+        assertEquals(Set.of("corosync.conf"), plan("").kept().keySet());
         assertEquals(1, plan("corosync.conf").actions().size());
         long first = then;
         then = alone;
@@ -450,7 +451,7 @@ class OpenPastTest {
                 OpenPast past = OpenPast.of(node.data())) {
             return RestorationPlan.of(
                     past,
-                    path,
+                    new Subject.OfPath(path),
                     Moment.after(then),
                     RestorationTarget.of(node.files()),
                     isExact,

@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
+import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cli.options.ApiOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
@@ -29,6 +33,7 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.undo.PlanPreview;
+import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
@@ -50,9 +55,10 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a past version of a guest, a file or a directory.",
-            "Works also after it was deleted. Shows the difference first, and asks."
-                    + " A guest stays on its node and keeps its"
-                    + " snapshots."
+            "Works also after it was deleted, and removes the settings that were made since."
+                    + " Shows the difference and what it keeps first, and asks. A guest stays on"
+                    + " its node and keeps its snapshots. The restore is one change, which can be"
+                    + " undone."
         },
         footer = {
             "  jpmxcfs restore storage.cfg --at=kqzmtwbr",
@@ -86,7 +92,8 @@ public final class RestoreCommand extends PrintingCommand {
 
     @Option(
             names = "--exact",
-            description = "With --at: delete files created since then, which otherwise stay.")
+            description =
+                    "With --at: also delete the new files that otherwise stay, such as keys, unknown files, and stopped guests that have disks.")
     private boolean isExact;
 
     @Option(names = "--dry-run", description = "With --at: only show what would be done.")
@@ -110,12 +117,13 @@ public final class RestoreCommand extends PrintingCommand {
             boolean dryRun,
             List<Step> actions,
             List<String> kept,
+            Map<String, String> keptReasons,
             List<PlanPreview.Item> items,
             List<String> notes,
             List<String> findings,
             List<String> remarks) {}
 
-    private record Planned(String name, RestorationPlan plan, List<String> warnings) {}
+    private record Planned(String name, Restoration restoration, List<String> warnings) {}
 
     /** An action; its trouble is null if it has none. */
     private record Step(String kind, String path, String trouble) {}
@@ -249,10 +257,10 @@ public final class RestoreCommand extends PrintingCommand {
             throws IOException {
         PastMoment moment = history.locate(at);
         Subject subject = history.subject(path, treePath.name(), OptionalLong.of(moment.index()));
-        String name = subject.path();
         return new Planned(
-                name,
-                moment.read(() -> history.planRestore(name, moment.index(), target, isExact)),
+                subject.path(),
+                moment.read(() ->
+                        history.planRestore(subject, moment.index(), at.asTime(), target, isExact)),
                 history.warnings(subject, moment, any -> true));
     }
 
@@ -263,7 +271,7 @@ public final class RestoreCommand extends PrintingCommand {
                         dataDir.withJournalOf(treePath),
                         reading(),
                         history -> plan(treePath, target, history));
-        RestorationPlan plan = planned.plan();
+        RestorationPlan plan = planned.restoration().files();
         planned.warnings().forEach(this::note);
         PrintWriter people = json.isWanted() ? err : out;
         List<PlanPreview.Item> items = PlanPreview.of(plan);
@@ -272,6 +280,10 @@ public final class RestoreCommand extends PrintingCommand {
         findings.addAll(plan.retiredFindings());
         // Scripts read the lines of the actions, so those stay alone on standard output.
         new PlanOutput(isDry ? people : err).preview(items, plan.notes(), findings);
+        Map<String, String> kept = new LinkedHashMap<>();
+        plan.kept().forEach((file, reason) -> kept.put(Printable.path(file), reason));
+        kept.forEach((file, reason) -> people.println("keep     " + file + ": " + reason));
+        people.flush();
         if (plan.actions().isEmpty()) {
             people.println(
                     "%s: %s, nothing to do; 'jpmxcfs undo' reverts a single change"
@@ -282,15 +294,21 @@ public final class RestoreCommand extends PrintingCommand {
                                                     + (planned.warnings().isEmpty()
                                                             ? "then"
                                                             : "before the gap")
-                                            : "differs only in parts that a restore never changes"));
+                                            : "differs only in parts that this restore keeps"));
         } else if (!isDry) {
             yes.ask("Restore it?");
         }
-        List<String> kept = plan.kept().stream().sorted().map(Printable::path).toList();
-        kept.forEach(file -> people.println("keep     " + file));
-        List<Step> steps = carryOut(plan, people);
+        List<Step> steps = carryOut(planned.restoration(), treePath, people);
         json.print(
-                new Answer(isDry, steps, kept, items, plan.notes(), findings, plan.remarks()),
+                new Answer(
+                        isDry,
+                        steps,
+                        List.copyOf(kept.keySet()),
+                        kept,
+                        items,
+                        plan.notes(),
+                        findings,
+                        plan.remarks()),
                 planned.warnings());
         long failed = steps.stream().filter(step -> step.trouble != null).count();
         if (failed > 0 && !isDry) {
@@ -300,22 +318,26 @@ public final class RestoreCommand extends PrintingCommand {
         }
     }
 
-    /** Goes on after a refusal: one locked guest must not hold up the recovery of a whole tree. */
-    private List<Step> carryOut(RestorationPlan plan, PrintWriter people) {
+    private List<Step> carryOut(Restoration restoration, TreePath treePath, PrintWriter people)
+            throws IOException {
         List<Step> steps = new ArrayList<>();
-        for (RestorationPlan.Step step : plan.steps()) {
-            RestorationPlan.Action action = step.action();
-            Optional<String> trouble =
-                    isDry ? RestorationPlan.obstacle(action) : plan.carryOut(action);
-            steps.add(
-                    new Step(
-                            action.kind().word(),
-                            Names.toText(action.path()),
-                            trouble.orElse(null)));
-            people.println(line(action) + trouble.map(why -> ": " + why).orElse(""));
-            people.flush();
+        BiConsumer<RestorationPlan.Action, Optional<String>> report =
+                (action, trouble) -> {
+                    steps.add(
+                            new Step(
+                                    action.kind().word(),
+                                    Names.toText(action.path()),
+                                    trouble.orElse(null)));
+                    people.println(line(action) + trouble.map(why -> ": " + why).orElse(""));
+                    people.flush();
+                };
+        if (isDry) {
+            restoration.rehearse(report);
+        } else {
+            restoration.carryOut(
+                    Processes.self(), UndoPlan.numberedBy(treePath.mount().status()), report);
         }
-        plan.remarks().forEach(people::println);
+        restoration.files().remarks().forEach(people::println);
         if (isDry) {
             people.println("this was a dry run: nothing was changed");
         }

@@ -2,9 +2,11 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
 import org.jpmxcfs.fuse.cli.options.ApiOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
@@ -23,9 +25,9 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
-import org.jpmxcfs.fuse.history.undo.SelectionPlan;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
+import org.jpmxcfs.fuse.history.undo.UndoSelection;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
@@ -41,13 +43,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "undo",
         description = {
-            "Take back a change, or all changes of one user, and keep what was changed since.",
+            "Take back one change, several, or all since a time.",
             "Shows the difference and asks first. A guest stays on its node, and is changed through"
                     + " Proxmox's API. The undo is itself a change, which can be undone."
         },
         footer = {
+            "  jpmxcfs undo --since='today 9:00'",
             "  jpmxcfs undo web",
+            "  jpmxcfs undo web --since=-2h",
             "  jpmxcfs undo kqzmtwbr",
+            "  jpmxcfs undo kqzmtwbr mwtqzrkd",
             "  jpmxcfs undo kqzmtwbr --setting=ipconfig0",
             "  jpmxcfs undo kqzmtwbr storage.cfg --dry-run --json",
             "  jpmxcfs undo --by='ci@pve!agent' --since=-1h"
@@ -56,20 +61,12 @@ public final class UndoCommand extends PrintingCommand {
     private static final int LISTED_MAX = 10;
 
     @Parameters(
-            index = "0",
-            arity = "0..1",
-            paramLabel = "CHANGE",
+            arity = "0..*",
+            paramLabel = "CHANGE|GUEST|PATH",
             description =
-                    "A change ID or number from 'jpmxcfs history'. Give a guest or a path"
-                            + " instead to list its last changes.")
-    private Optional<String> word = Optional.empty();
-
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "PATH",
-            description = "Take back only what the change did to this file or directory.")
-    private Optional<String> path = Optional.empty();
+                    "Change IDs or numbers from 'jpmxcfs history'. A guest or a path at the end"
+                            + " limits the undo to what was done to it; alone, it lists its last changes.")
+    private List<String> words = new ArrayList<>();
 
     @Option(
             names = "--setting",
@@ -80,20 +77,19 @@ public final class UndoCommand extends PrintingCommand {
     @Option(
             names = "--by",
             paramLabel = "USER",
-            description = "In place of CHANGE: all changes of this user or token; needs --since.")
+            description = "Only the changes of this user or token; needs --since or change IDs.")
     private Optional<String> by = Optional.empty();
 
     @Option(
             names = "--since",
             paramLabel = "CHANGE|TIME",
-            description =
-                    "With --by: changes after this one, or since this time, " + TimeText.EXAMPLES)
+            description = "All changes after this one, or since this time, " + TimeText.EXAMPLES)
     private Optional<Moment> since = Optional.empty();
 
     @Option(
             names = "--until",
             paramLabel = "CHANGE|TIME",
-            description = "With --by: changes up to this one or this time (default: now).")
+            description = "With --since: changes up to this one or this time (default: now).")
     private Optional<Moment> until = Optional.empty();
 
     @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
@@ -118,32 +114,61 @@ public final class UndoCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        requireBeside("--by", "--since");
-        requireBeside("--since", "--by");
-        requireBeside("--until", "--by");
-        if (word.isPresent() == by.isPresent()) {
-            throw misuse("give either a change or --by");
-        }
-        if (by.isPresent() && (cascades || !settings.isEmpty())) {
+        requireBeside("--until", "--since");
+        if (words.isEmpty() && since.isEmpty()) {
             throw misuse(
-                    (cascades ? "--cascade" : "--setting")
-                            + " needs one change, and cannot be combined with --by");
+                    by.isPresent()
+                            ? "--by needs --since, or the IDs of changes"
+                            : "give a change, or --since");
+        } else if (words.size() > 1 && since.isPresent()) {
+            throw misuse("--since takes the place of the changes; give at most one guest or path");
         }
-        Optional<Moment> change = word.flatMap(Moment::parseChange);
-        if (path.isPresent() && change.isEmpty()) {
-            throw misuse("give the ID or number of a change before the path");
+        Optional<String> last = words.stream().reduce((earlier, later) -> later);
+        List<Moment> leading = new ArrayList<>();
+        for (String word : words.subList(0, Math.max(0, words.size() - 1))) {
+            leading.add(
+                    Moment.parseChange(word)
+                            .orElseThrow(() ->
+                                    misuse("give the ID or number of a change before the path")));
         }
-        Optional<String> named = path.or(() -> word.filter(any -> change.isEmpty()));
-        TreePath treePath = named.isPresent() ? TreePath.of(named.get()) : new TreePath("", null);
+        Optional<Moment> lastChange =
+                last.flatMap(Moment::parseChange).filter(any -> since.isEmpty());
+        TreePath treePath =
+                last.isPresent() && lastChange.isEmpty()
+                        ? TreePath.of(last.get())
+                        : new TreePath(last.orElse(""), null);
         LiveMount mount = mountOption.findFor(treePath);
         RestorationTarget target = api.target(mount);
         UndoOptions options =
                 new UndoOptions(isForced).withSettings(settings).withCascade(cascades);
         UndoDialogue dialogue = new UndoDialogue(out, err, json.isWanted(), isDry, yes::ask);
-        if (by.isPresent()) {
-            undoSelection(mount, target, options, dialogue);
+        boolean endsWithChange =
+                lastChange.isPresent()
+                        && (leading.isEmpty() || !namesSubject(mount, treePath.name()));
+        List<Moment> changes = new ArrayList<>(leading);
+        lastChange.filter(any -> endsWithChange).ifPresent(changes::add);
+        Optional<String> named = last.filter(any -> !endsWithChange);
+        if (since.isPresent() || by.isPresent() || changes.size() > 1) {
+            requireSelection(changes);
+            UndoSelection selection =
+                    NodeHistory.read(
+                            mount.data(),
+                            reading(),
+                            history -> selection(history, changes, named, treePath.name()));
+            dialogue.run(
+                    retry ->
+                            NodeHistory.read(
+                                    mount.data(),
+                                    reading(),
+                                    history ->
+                                            history.planUndo(
+                                                    target,
+                                                    options,
+                                                    undo -> undo.ofAll(selection, retry))),
+                    mount.status());
             return;
         }
+        Optional<Moment> change = changes.stream().findFirst();
         Optional<UndoPlan> plan;
         try {
             plan =
@@ -151,7 +176,8 @@ public final class UndoCommand extends PrintingCommand {
                             mount.data(),
                             reading(),
                             history -> {
-                                if (listsChoices(history, change, treePath.name())) {
+                                if (words.size() == 1
+                                        && listsChoices(history, change, treePath.name())) {
                                     return Optional.empty();
                                 }
                                 return Optional.of(
@@ -161,6 +187,7 @@ public final class UndoCommand extends PrintingCommand {
                                                 choice(
                                                         history,
                                                         change.orElseThrow(),
+                                                        named,
                                                         treePath.name())));
                             });
         } catch (RefusedException refused) {
@@ -171,36 +198,63 @@ public final class UndoCommand extends PrintingCommand {
         }
     }
 
-    private void undoSelection(
-            LiveMount mount, RestorationTarget target, UndoOptions options, UndoDialogue dialogue)
-            throws IOException {
-        ChangeFilter filter = NodeHistory.read(mount.data(), reading(), this::selection);
-        SelectionPlan.Planner planner =
-                retry ->
-                        NodeHistory.read(
-                                mount.data(),
-                                reading(),
-                                history ->
-                                        history.planUndo(
-                                                target,
-                                                options,
-                                                undo -> undo.ofAll(filter, retry)));
-        dialogue.run(planner, mount.status());
+    /** Whether a last word that has the form of a change is a guest or a file, such as 103. */
+    private boolean namesSubject(LiveMount mount, String word) throws IOException {
+        return NodeHistory.read(
+                mount.data(),
+                reading(),
+                history -> history.knows(history.subject(word, word, OptionalLong.empty())));
     }
 
-    private ChangeFilter selection(HistoryReader history) throws IOException {
+    private void requireSelection(List<Moment> changes) {
+        if (since.isEmpty() && changes.isEmpty()) {
+            throw misuse("--by needs --since, or the IDs of changes");
+        } else if (cascades || !settings.isEmpty()) {
+            throw misuse(
+                    (cascades ? "--cascade" : "--setting")
+                            + " needs one change, and cannot be combined with others, --since or --by");
+        }
+    }
+
+    private UndoSelection selection(
+            HistoryReader history, List<Moment> changes, Optional<String> named, String treePath)
+            throws IOException {
+        Set<Long> numbers = new HashSet<>();
+        for (int i = 0; i < changes.size(); i++) {
+            numbers.add(history.numberOf(changes.get(i)));
+            requireNoGuest(history, words.get(i));
+        }
         ChangeFilter filter =
                 new ChangeFilter(history.bound(since), history.bound(until), by, any -> true);
-        history.view()
-                .coverage()
-                .caveat(ChangeQuery.of(Subject.OfPath.EVERYTHING, filter))
-                .ifPresent(this::note);
-        history.warningOfList(until).ifPresent(this::note);
-        return filter;
+        Subject subject = Subject.OfPath.EVERYTHING;
+        if (named.isPresent()) {
+            subject = history.subject(named.get(), treePath, OptionalLong.empty());
+            if (!history.knows(subject)) {
+                history.suggestLongerPaths(subject);
+                throw notFound(named.get());
+            }
+        }
+        if (since.isPresent()) {
+            history.view().coverage().caveat(ChangeQuery.of(subject, filter)).ifPresent(this::note);
+            history.warningOfList(until).ifPresent(this::note);
+        }
+        return new UndoSelection(filter, subject, numbers);
+    }
+
+    /** Somebody who lists the ids of guests must not undo the changes that have those numbers. */
+    private void requireNoGuest(HistoryReader history, String word) throws IOException {
+        Optional<GuestLife> guest = history.view().guests().find(word, OptionalLong.empty());
+        if (guest.isPresent() && !json.isWanted()) {
+            throw new RefusedException(
+                    "%s is the id of %s, and may be the number of a change"
+                            .formatted(word, guest.get()),
+                    "give the IDs of the changes, which 'jpmxcfs history' lists");
+        }
     }
 
     private HistoryReader.UndoChoice<UndoPlan> choice(
-            HistoryReader history, Moment change, String treePath) throws IOException {
+            HistoryReader history, Moment change, Optional<String> path, String treePath)
+            throws IOException {
         long number = history.numberOf(change);
         if (path.isEmpty()) {
             return undo -> undo.of(number);
@@ -212,15 +266,12 @@ public final class UndoCommand extends PrintingCommand {
     /** Lists the changes of a guest or a path if the word is that. Returns whether it is. */
     private boolean listsChoices(HistoryReader history, Optional<Moment> change, String treePath)
             throws IOException {
-        String given = word.orElseThrow();
+        String given = words.get(0);
         if (change.isEmpty()) {
             list(history, history.subject(given, treePath, OptionalLong.empty()));
             return true;
         }
-        Optional<GuestLife> guest =
-                path.isPresent()
-                        ? Optional.empty()
-                        : history.view().guests().find(given, OptionalLong.empty());
+        Optional<GuestLife> guest = history.view().guests().find(given, OptionalLong.empty());
         if (guest.isEmpty()) {
             return false;
         }
@@ -247,13 +298,11 @@ public final class UndoCommand extends PrintingCommand {
     }
 
     private void list(HistoryReader history, Subject subject) throws IOException {
-        String given = Printable.line(word.orElseThrow());
+        String given = Printable.line(words.get(0));
         Optional<ChangeHead> newest = print(history, subject);
         if (newest.isEmpty()) {
             history.suggestLongerPaths(subject);
-            throw misuse(
-                    "'%s' is not a change, guest or file; 'jpmxcfs history' lists the changes"
-                            .formatted(given));
+            throw notFound(words.get(0));
         }
         String advice =
                 "choose one of these changes, as in 'jpmxcfs undo %s'"
@@ -263,6 +312,12 @@ public final class UndoCommand extends PrintingCommand {
                     "nothing was undone, as '%s' is not a change".formatted(given), advice);
         }
         out.println("Nothing was changed; " + advice + ".");
+    }
+
+    private RuntimeException notFound(String word) {
+        return misuse(
+                "'%s' is not a change, guest or file; 'jpmxcfs history' lists the changes"
+                        .formatted(Printable.line(word)));
     }
 
     /** Prints the last changes for people, and returns the newest. */

@@ -3,11 +3,15 @@ package org.jpmxcfs.fuse.http.api;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.undo.Restoration;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
@@ -27,7 +31,11 @@ import tools.jackson.databind.node.ObjectNode;
 record ChangeEndpoints(ApiContext context) {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeEndpoints.class);
 
-    private record Prepared(long index, RestorationPlan plan, List<String> warnings) {}
+    private record Prepared(long index, Restoration restoration, List<String> warnings) {
+        RestorationPlan plan() {
+            return restoration.files();
+        }
+    }
 
     /** Plans a restoration and, unless it is a dry run, carries it out. */
     WebResponse restore(ApiRequest request) throws IOException {
@@ -37,7 +45,7 @@ record ChangeEndpoints(ApiContext context) {
         boolean isDry = StatusJson.flag(body.path("dryRun"), false);
         boolean withSecrets = StatusJson.flag(body.path(ApiRequest.WITH_PRIVATE), false);
         Prepared prepared = prepare(path, at, request.caller().by());
-        String digest = prepared.plan.digest();
+        String digest = prepared.plan().digest();
         if (!isDry && body.has("plan") && !body.get("plan").asString("").equals(digest)) {
             throw Problem.of(
                     409,
@@ -59,10 +67,30 @@ record ChangeEndpoints(ApiContext context) {
                         .put("dryRun", isDry)
                         .put("plan", digest);
         ArrayNode kept = answer.putArray("kept");
-        prepared.plan.kept().stream().sorted().map(Names::toText).forEach(kept::add);
-        answer.set("actions", actions(prepared, isDry, withSecrets));
-        prepared.plan.notes().forEach(answer.putArray("notes")::add);
-        prepared.plan.remarks().forEach(answer.putArray("remarks")::add);
+        ObjectNode reasons = answer.putObject("keptReasons");
+        prepared.plan()
+                .kept()
+                .forEach((file, reason) -> {
+                    kept.add(Names.toText(file));
+                    reasons.put(Names.toText(file), reason);
+                });
+        ArrayNode actions = answer.putArray("actions");
+        DifferenceJson differences = new DifferenceJson(withSecrets);
+        if (isDry) {
+            prepared.restoration.rehearse((action, trouble) -> {
+                ObjectNode one = add(actions, action, trouble);
+                if (action.content() != null || action.present().isPresent()) {
+                    one.set("difference", differences.of(action.difference()));
+                }
+            });
+        } else {
+            prepared.restoration.carryOut(
+                    request.caller().by(),
+                    UndoPlan.numberedBy(context.status()),
+                    (action, trouble) -> add(actions, action, trouble));
+        }
+        prepared.plan().notes().forEach(answer.putArray("notes")::add);
+        prepared.plan().remarks().forEach(answer.putArray("remarks")::add);
         return ApiJson.answer(StatusJson.withWarnings(answer, prepared.warnings));
     }
 
@@ -72,34 +100,23 @@ record ChangeEndpoints(ApiContext context) {
                 (history, now) -> {
                     PastMoment moment = history.locate(at);
                     long index = moment.index();
+                    Subject subject =
+                            history.subject(Names.toText(path), path, OptionalLong.of(index));
                     return new Prepared(
                             index,
-                            moment.read(() -> history.planRestore(path, index, now, false)),
-                            moment.warnings(path));
+                            moment.read(() ->
+                                    history.planRestore(subject, index, at.asTime(), now, false)),
+                            history.warnings(subject, moment, any -> true));
                 });
     }
 
-    private static ArrayNode actions(Prepared prepared, boolean isDry, boolean withSecrets) {
-        ArrayNode json = ApiJson.object().arrayNode();
-        DifferenceJson differences = new DifferenceJson(withSecrets);
-        for (RestorationPlan.Step step : prepared.plan.steps()) {
-            Action action = step.action();
-            Optional<String> trouble =
-                    isDry ? RestorationPlan.obstacle(action) : prepared.plan.carryOut(action);
-            ObjectNode one =
-                    json.addObject()
-                            .put("kind", action.kind().word())
-                            .put("path", Names.toText(action.path()))
-                            .put(
-                                    "bytesBefore",
-                                    action.kind() == Kind.REPLACE ? (Long) action.sizeNow() : null)
-                            .put("bytesAfter", DifferenceJson.size(action.content()))
-                            .put("trouble", trouble.orElse(null));
-            if (isDry && action.kind() != Kind.MAKE_DIRECTORY) {
-                one.set("difference", differences.of(action.difference()));
-            }
-        }
-        return json;
+    private static ObjectNode add(ArrayNode actions, Action action, Optional<String> trouble) {
+        return actions.addObject()
+                .put("kind", action.kind().word())
+                .put("path", Names.toText(action.path()))
+                .put("bytesBefore", action.kind() == Kind.REPLACE ? (Long) action.sizeNow() : null)
+                .put("bytesAfter", DifferenceJson.size(action.content()))
+                .put("trouble", trouble.orElse(null));
     }
 
     /** Ends the pending trial: keeps its changes, or undoes them. */

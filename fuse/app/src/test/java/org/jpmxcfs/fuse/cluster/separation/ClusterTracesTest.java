@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.StoppedMachine;
@@ -120,7 +121,7 @@ class ClusterTracesTest {
                         RestorationPlan plan =
                                 RestorationPlan.of(
                                         past,
-                                        "",
+                                        Subject.OfPath.EVERYTHING,
                                         Moment.after(before),
                                         RestorationTarget.of(tree),
                                         false,

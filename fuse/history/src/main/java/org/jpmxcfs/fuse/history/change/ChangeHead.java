@@ -1,7 +1,9 @@
 package org.jpmxcfs.fuse.history.change;
 
+import java.time.ZoneId;
 import java.util.Optional;
 import org.jpmxcfs.fuse.past.ChangeName;
+import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.log.model.Author;
 
@@ -56,18 +58,28 @@ public record ChangeHead(
         return by.apiRequest().substring(by.apiRequest().indexOf(' ') + 1);
     }
 
-    /** The changes that it took back, if it is an undo. */
+    /** The changes that it took back, if it is an undo or a restore. */
     public Optional<UndoRange> undo() {
         return UndoRange.of(by);
     }
 
-    /** The same for people: names if they are known, otherwise numbers. */
+    public boolean isRestore() {
+        return undo().flatMap(UndoRange::restoredTo).isPresent();
+    }
+
+    /** The same for people, such as {@code undo of kqzmtwbr} or {@code restore to TIME}. */
     Optional<String> undoLabel() {
-        return undo().map(range -> (range.isPartial() ? "part of " : "") + labelOf(range));
+        return undo().map(this::labelOf);
     }
 
     private String labelOf(UndoRange range) {
-        return undone.map(UndoneChanges::toString).orElseGet(range::toString);
+        if (range.restoredTo().isPresent()) {
+            long millis = range.restoredTo().get().toEpochMilli();
+            return "restore to " + TimeText.local(millis, ZoneId.systemDefault());
+        }
+        return "undo of "
+                + (range.isPartial() ? "part of " : "")
+                + undone.map(UndoneChanges::toString).orElseGet(range::toString);
     }
 
     /**

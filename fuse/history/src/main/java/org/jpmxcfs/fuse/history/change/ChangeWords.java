@@ -97,7 +97,7 @@ public final class ChangeWords {
     }
 
     static String undoPrefix(ChangeHead head) {
-        return head.undoLabel().map(label -> "undo of " + label + ": ").orElse("");
+        return head.undoLabel().map(label -> label + ": ").orElse("");
     }
 
     private static List<Line> lines(Change change, boolean withQuiet) {

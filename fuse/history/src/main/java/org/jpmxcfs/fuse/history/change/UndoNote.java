@@ -27,9 +27,9 @@ import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /**
- * Says that the next changes of some files are an undo. It is a file of the tree for as long as the
- * undo writes, so that the history of every node and observer shows them as one change by one user,
- * also those that Proxmox's API makes on another node.
+ * Says that the next changes of some files are an undo or a restore. It is a file of the tree for
+ * as long as the undo writes, so that the history of every node and observer shows them as one
+ * change by one user, also those that Proxmox's API makes on another node.
  *
  * <p>A killed undo leaves it behind. So it claims only the steps of its own process, and those that
  * do what it expects.
@@ -42,7 +42,7 @@ import org.jpmxcfs.materializer.tree.Tree;
  * @param paths in the form of {@link Names}
  * @param contents for each path, the checksum of the wanted content; null from an earlier release
  * @param edits checksums of the values that {@code pvesh} is about to set; empty if it does not run
- * @param undone null from an earlier release
+ * @param undone null for a restore, and from an earlier release
  */
 public record UndoNote(
         int uid,

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.TaskKind;
+import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -20,6 +21,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -108,7 +110,7 @@ public final class RecentSaves {
                         save.timeMillis(),
                         save.origin(),
                         nodes.of(save.origin()),
-                        save.by(),
+                        withoutRestore(save.by()),
                         ChangeOrigin.ofProgram(save.by()),
                         Optional.ofNullable(save.takeover()).map(summary -> summary.text(nodes)),
                         Optional.empty(),
@@ -227,5 +229,12 @@ public final class RecentSaves {
         return before.equals(after)
                 ? List.of()
                 : List.of(new ObjectChange(key, ObjectChange.Effect.CHANGED, List.of(node)));
+    }
+
+    /** The label of a restore has a local time, and a commit must be the same in every zone. */
+    private static Author withoutRestore(Author by) {
+        return UndoRange.of(by).flatMap(UndoRange::restoredTo).isPresent()
+                ? by.workingFor(by.apiUser(), "")
+                : by;
     }
 }

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -22,6 +23,7 @@ import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlanner;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
@@ -461,20 +463,32 @@ public final class HistoryReader implements AutoCloseable {
         return target.api().isPresent() ? readApart(planning) : readPast(planning);
     }
 
-    /** Plans to restore a path as of an entry. If exact, files that were created since then go. */
-    public RestorationPlan planRestore(
-            String path, long index, RestorationTarget target, boolean isExact) throws IOException {
-        OpenPast.Query<RestorationPlan> planning =
-                past ->
-                        RestorationPlan.of(
-                                past,
-                                path,
-                                Moment.after(index),
-                                target,
-                                isExact,
-                                this::view,
-                                progress);
-        return withSuggestion(new Subject.OfPath(path), () -> readApart(planning));
+    /**
+     * Plans to restore a guest or a path; see {@link RestorationPlan#of}.
+     *
+     * @param time the one that the user has given for the entry, if any
+     */
+    public Restoration planRestore(
+            Subject subject,
+            long index,
+            Optional<Instant> time,
+            RestorationTarget target,
+            boolean isExact)
+            throws IOException {
+        OpenPast.Query<Restoration> planning =
+                past -> {
+                    RestorationPlan files =
+                            RestorationPlan.of(
+                                    past,
+                                    subject,
+                                    Moment.after(index),
+                                    target,
+                                    isExact,
+                                    this::view,
+                                    progress);
+                    return Restoration.of(files, past.timeline(), index, time);
+                };
+        return withSuggestion(new Subject.OfPath(subject.path()), () -> readApart(planning));
     }
 
     // --- the two sources ------------------------------------------------------------------------

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
@@ -279,10 +280,11 @@ final class ChangeUndo {
         return new FileUndo(context, change, file, later, draft);
     }
 
-    /** A sentence for each secret that the later of two drafts has brought back. */
-    List<String> secretsBetween(Draft before, Draft after) throws IOException {
+    /** A sentence for each secret of some objects that the later of two drafts has brought back. */
+    List<String> secretsBetween(Draft before, Draft after, Predicate<ChangedObject> isWanted)
+            throws IOException {
         List<String> secrets = new ArrayList<>();
-        for (Entry entry : entries) {
+        for (Entry entry : entries.stream().filter(it -> isWanted.test(it.object)).toList()) {
             String path = entry.object.file().path();
             boolean isWritten =
                     entry.object.file().isOfGuest()

@@ -136,7 +136,7 @@ record PlanPart(List<Action> actions, List<Change> changes) {
     }
 
     /** A guest's configuration is the same file on every node. */
-    private static String fileOf(String path) {
+    static String fileOf(String path) {
         GuestPath guest = GuestPath.parse(path);
         return guest == null ? path : "/" + guest.id();
     }

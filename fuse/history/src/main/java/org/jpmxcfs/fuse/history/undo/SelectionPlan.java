@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Failure;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Rejection;
@@ -61,6 +62,7 @@ public record SelectionPlan(UndoPlan plan, List<Change> undone) {
         Map<Long, RefusedException> staying = new HashMap<>();
         List<Action> written = new ArrayList<>();
         List<String> remarks = new ArrayList<>();
+        UndoRange range = plan.range(numberedBy, false); // of all rounds, which are one change
         SelectionPlan round = this;
         Optional<String> trouble = Optional.empty();
         while (true) {
@@ -74,7 +76,7 @@ public record SelectionPlan(UndoPlan plan, List<Change> undone) {
                                 part.actions(),
                                 List.copyOf(with.values()),
                                 by,
-                                numberedBy,
+                                range,
                                 written::add);
                 if (failure.isEmpty()) {
                     finished.putAll(with);

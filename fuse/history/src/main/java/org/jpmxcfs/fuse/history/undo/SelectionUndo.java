@@ -2,39 +2,30 @@ package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
-import org.jpmxcfs.fuse.history.change.ChangedObject;
-import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.SelectionPlan.Retry;
+import org.jpmxcfs.fuse.history.undo.plan.GuestRemoval;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
-import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
- * Plans to take back all changes that a filter selects, newest first, and skips those it cannot.
+ * Plans to take back the changes of a selection, newest first, and skips those it cannot.
  *
  * <p>A <em>new guest</em> is one whose creation and all later changes are selected. Its changes are
  * not reversed one by one, since a resize cannot be: its configuration is removed as it is. If that
@@ -52,16 +43,16 @@ final class SelectionUndo {
     private record Outcome(Change change, Optional<RefusedException> refusal) {}
 
     private final ChangeUndo.Context context;
-    private final ChangeFilter filter;
-    private final Retry retry;
-    private final List<Change> changes = new ArrayList<>(); // newest first
+    private final UndoSelection selection;
+    private final SelectedChanges selected;
+    private final List<Change> changes; // newest first
+    private final SecretGuard secrets;
     private final Map<Long, NewGuest> newGuests = new HashMap<>(); // by life
 
     private NewFindings newFindings;
 
     // What earlier passes have learned.
     private final Map<NewGuest, String> stayingGuests = new HashMap<>(); // with the reason
-    private final Map<ObjectKey, ChangeHead> stayingSecrets = new HashMap<>(); // by owner
     private final Map<Long, RefusedException> stayingChanges; // by number
     private final Set<String> avoidedFindings = new HashSet<>();
 
@@ -69,32 +60,34 @@ final class SelectionUndo {
     private final List<Outcome> outcomes = new ArrayList<>();
     private final Set<Long> takenBack = new HashSet<>();
 
-    SelectionUndo(ChangeUndo.Context context, ChangeFilter filter, Retry retry) {
+    SelectionUndo(ChangeUndo.Context context, UndoSelection selection, Retry retry)
+            throws IOException {
         this.context = context;
-        this.retry = retry;
+        this.selection = selection;
+        this.selected = new SelectedChanges(context, selection);
+        this.changes = selected.all().stream().filter(it -> retry.isOpen(it.head())).toList();
+        this.secrets = new SecretGuard(selection, changes);
         this.stayingChanges = new HashMap<>(retry.staying());
-        this.filter = filter;
     }
 
     SelectionPlan plan() throws IOException {
-        select();
-        Set<String> statesLeft = removeStates(changes);
-        Collections.reverse(changes);
-        context.load(changes);
         findNewGuests();
         newFindings = new NewFindings(context.past(), changes.stream().map(Change::head).toList());
         Draft present = new Draft(context.target());
+        selected.findUnchanged(present);
         while (true) {
             int stayingCount = learnedCount();
             Draft draft = pass(present);
+            if (learnedCount() == stayingCount && !selection.isOfUser()) {
+                keepGuestsWithDisks(present, draft);
+            }
             if (learnedCount() > stayingCount) {
                 continue;
             }
             Draft checked = new Draft(draft);
             List<String> findings = findingsToAvoid(checked);
             if (!avoidedFindings.addAll(findings)) {
-                statesLeft.forEach(draft::note);
-                withoutUser().ifPresent(draft::note);
+                selected.notes().forEach(draft::note);
                 draft.adopt(checked);
                 return planOf(
                         draft, context.options().isForced() ? newFindings.of(draft) : findings);
@@ -103,7 +96,7 @@ final class SelectionUndo {
     }
 
     private int learnedCount() {
-        return stayingGuests.size() + stayingSecrets.size() + stayingChanges.size();
+        return stayingGuests.size() + secrets.learnedCount() + stayingChanges.size();
     }
 
     private SelectionPlan planOf(Draft draft, List<String> findings) throws IOException {
@@ -126,49 +119,15 @@ final class SelectionUndo {
                 undone);
     }
 
-    private void select() throws IOException {
-        ChangeQuery query = ChangeQuery.includingQuiet(Subject.OfPath.EVERYTHING, filter);
-        context.view()
-                .forEach(query, change -> change.head().undo().isPresent() || changes.add(change));
-        HistoryView.Expander expander = context.view().expander(query);
-        for (int i = 0; i < changes.size(); i++) {
-            changes.set(i, expander.expand(changes.get(i)));
-        }
-        changes.removeIf(change -> isRoutine(change) || !retry.isOpen(change.head()));
-    }
-
-    /** Removes the changes of nothing but Proxmox's state, and returns notes on its files. */
-    private Set<String> removeStates(List<Change> some) throws IOException {
-        Set<String> notes = new TreeSet<>();
-        for (Iterator<Change> all = some.iterator(); all.hasNext(); ) {
-            ChangeUndo undo = undoOf(all.next());
-            notes.addAll(undo.statesLeft());
-            if (undo.isOnlyState()) {
-                all.remove();
-            }
-        }
-        return notes;
-    }
-
-    private ChangeUndo undoOf(Change change) throws IOException {
-        return new ChangeUndo(context, change, Optional.empty(), false);
-    }
-
-    /** Routine changes are left as they are, except directories. */
-    private static boolean isRoutine(Change change) {
-        return change.objects().stream()
-                .allMatch(object -> object.isRoutine() && !object.file().isDirectory());
-    }
-
     private void findNewGuests() throws IOException {
-        Set<Long> selected =
+        Set<Long> numbers =
                 changes.stream().map(change -> change.head().number()).collect(Collectors.toSet());
         for (Change change : changes) {
             for (ChangedFile file : change.files()) {
                 if (file.isOfGuest() && file.pathBefore().isEmpty()) {
                     GuestLife life = context.view().guests().of(file.guest().orElseThrow());
                     if (isFirstCreation(change, life)
-                            && (life.isDestroyed() || hasOnly(life, selected))) {
+                            && (life.isDestroyed() || hasOnly(life, numbers))) {
                         newGuests.put(life.life(), new NewGuest(life, change.head()));
                     }
                 }
@@ -184,19 +143,20 @@ final class SelectionUndo {
                 == 1;
     }
 
-    private boolean hasOnly(GuestLife life, Set<Long> selected) throws IOException {
+    private boolean hasOnly(GuestLife life, Set<Long> numbers) throws IOException {
         List<Change> others = new ArrayList<>();
         context.view()
                 .forEach(
                         ChangeQuery.of(new Subject.OfGuest(life), ChangeFilter.ALL),
                         change -> {
                             Change own = configurationPart(change, life);
-                            if (!selected.contains(change.head().number()) && !isRoutine(own)) {
+                            if (!numbers.contains(change.head().number())
+                                    && !SelectedChanges.isRoutine(own)) {
                                 others.add(own);
                             }
                             return true;
                         });
-        removeStates(others);
+        selected.removeStates(others);
         return others.isEmpty();
     }
 
@@ -224,9 +184,52 @@ final class SelectionUndo {
                     stayingGuests.putIfAbsent(guest, outcome.refusal.get().getMessage());
                 }
             }
-            outcome.refusal.ifPresent(refused -> keepReplacements(outcome.change, refused));
+            if (outcome.refusal.isPresent()) {
+                keepReplacements(outcome.change, outcome.refusal.get());
+                secrets.noteSkipped(outcome.change);
+            }
         }
         return draft;
+    }
+
+    /** Lets the changes stay whose undo has removed a guest that has disks of its own. */
+    private void keepGuestsWithDisks(Draft present, Draft draft) throws IOException {
+        List<GuestPath> leaving = new ArrayList<>();
+        for (GuestPath guest : present.guests()) {
+            if (draft.guest(guest.id()).isEmpty() || isExchanged(guest, draft)) {
+                leaving.add(guest);
+            }
+        }
+        if (leaving.isEmpty()) {
+            return;
+        }
+        Set<String> held = new HashSet<>();
+        Set<Long> ids = leaving.stream().map(GuestPath::id).collect(Collectors.toSet());
+        for (GuestPath other : draft.guests()) {
+            if (!ids.contains(other.id())) {
+                draft.content(other.toString()).map(GuestRemoval::disksIn).ifPresent(held::addAll);
+            }
+        }
+        for (GuestPath guest : leaving) {
+            present.content(guest.toString())
+                    .flatMap(content -> GuestRemoval.obstacle(guest, content, held))
+                    .ifPresent(refusal -> keepNewestCreation(guest.id(), refusal));
+        }
+    }
+
+    /** Whether an earlier guest with the same id comes back in the place of one. */
+    private boolean isExchanged(GuestPath guest, Draft draft) throws IOException {
+        Optional<Long> life = draft.broughtBack(guest.id());
+        return life.isPresent()
+                && context.view().guests().withId(guest.id()).stream()
+                        .anyMatch(it -> it.life() == life.get() && it.isDestroyed());
+    }
+
+    private void keepNewestCreation(long id, RefusedException refusal) {
+        changes.stream()
+                .filter(change -> change.files().stream().anyMatch(file -> creates(file, id)))
+                .findFirst()
+                .ifPresent(change -> stayingChanges.putIfAbsent(change.head().number(), refusal));
     }
 
     /** A guest that has taken the id of a destroyed one goes only if that one comes back. */
@@ -252,9 +255,11 @@ final class SelectionUndo {
     }
 
     private static boolean creates(ChangedFile file, long id) {
-        return file.isOfGuest()
-                && file.pathBefore().isEmpty()
-                && GuestPath.parse(file.path()).id() == id;
+        return hasId(file.pathAfter(), id) && !hasId(file.pathBefore(), id);
+    }
+
+    private static boolean hasId(Optional<String> path, long id) {
+        return path.map(GuestPath::parse).filter(guest -> guest.id() == id).isPresent();
     }
 
     /** Takes changes back in a draft, except those that bring an avoided finding. */
@@ -336,25 +341,15 @@ final class SelectionUndo {
                 guests.stream().filter(guest -> !isRemovedWith(change, guest)).toList();
         Change rest =
                 change.narrowed(file ->
-                        isConfiguration(file, unplanned) ? Optional.empty() : Optional.of(file));
-        ChangeUndo undo = undoOf(rest);
+                        isConfiguration(file, unplanned) || selected.isUnchanged(file)
+                                ? Optional.empty()
+                                : Optional.of(file));
+        ChangeUndo undo = selected.undoOf(rest);
         Draft next = undo.applyTo(before, takenBack, newGuests.keySet());
         if (!next.differsFrom(before)) {
             undo.requireNoPendingUndo(before);
         }
-        List<String> secrets = undo.secretsBetween(before, next);
-        if (!secrets.isEmpty() && hasRevokedSecret(rest, before, next)) {
-            rest.objects().stream()
-                    .filter(object -> TreePaths.isSecret(object.file().path()))
-                    .forEach(object -> stayingSecrets.putIfAbsent(object.key(), change.head()));
-            throw new RefusedException(
-                    "the change must be undone separately because its undo would restore a revoked secret (%s)"
-                            .formatted(String.join(" | ", secrets)),
-                    "");
-        }
-        if (!stayingSecrets.isEmpty()) {
-            requireSecrets(before, next);
-        }
+        List<String> returning = secrets.check(rest, undo, before, next);
         for (NewGuest guest : stayingGuests.keySet()) {
             if (change.head().number() > guest.creation.number()
                     && next.editsSince(before).values().stream()
@@ -364,38 +359,8 @@ final class SelectionUndo {
                 requireRemovable(guest, change);
             }
         }
-        secrets.forEach(next::note);
+        returning.forEach(next::note);
         return next;
-    }
-
-    /** Refuses to bring back an object, such as a user, whose secret another change has removed. */
-    private void requireSecrets(Draft before, Draft after) throws IOException {
-        for (List<ObjectChange> edits : after.editsSince(before).values()) {
-            for (ObjectChange edit : edits) {
-                ChangeHead other = stayingSecrets.get(edit.key());
-                if (other != null && edit.effect() == ObjectChange.Effect.ADDED) {
-                    throw new RefusedException(
-                            "%s and its secret can only be restored together".formatted(edit.key()),
-                            "see change " + other.label());
-                }
-            }
-        }
-    }
-
-    /** The removal of a guest revokes none of its secrets, so they come back with it. */
-    private boolean hasRevokedSecret(Change change, Draft before, Draft after) throws IOException {
-        List<ChangedFile> removedGuests =
-                change.objects().stream()
-                        .filter(object ->
-                                object.mayHave(Event.Destroyed.class)
-                                        || object.mayHave(Event.DestructionBegun.class)
-                                        || object.has(Event.MovedAside.class))
-                        .map(ChangedObject::file)
-                        .toList();
-        Change others =
-                change.narrowed(file ->
-                        removedGuests.contains(file) ? Optional.empty() : Optional.of(file));
-        return !undoOf(others).secretsBetween(before, after).isEmpty();
     }
 
     private void requireRemovable(NewGuest guest, Change change) throws RefusedException {
@@ -407,27 +372,5 @@ final class SelectionUndo {
                                     .formatted(guest.life.key(), guest.creation.label()),
                     "");
         }
-    }
-
-    /** Warns of changes in the same period whose user is unknown, and may be the selected one. */
-    private Optional<String> withoutUser() throws IOException {
-        ChangeFilter ofAll =
-                new ChangeFilter(filter.since(), filter.until(), Optional.empty(), filter.path());
-        List<String> labels = new ArrayList<>();
-        context.view()
-                .forEach(
-                        ChangeQuery.of(Subject.OfPath.EVERYTHING, ofAll),
-                        change -> {
-                            Author by = change.head().by();
-                            if (!by.isKnown() || by.awaitsUser()) {
-                                labels.add(change.head().label());
-                            }
-                            return true;
-                        });
-        return labels.isEmpty() || filter.by().isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "changes whose user is unknown are not selected: "
-                                + String.join(", ", labels));
     }
 }

@@ -103,7 +103,7 @@ final class SingleUndo {
             throws IOException {
         Draft draft = undo.applyTo(before, takenBack, Set.of());
         undo.statesLeft().forEach(draft::note);
-        undo.secretsBetween(before, draft).forEach(draft::note);
+        undo.secretsBetween(before, draft, any -> true).forEach(draft::note);
         return draft;
     }
 

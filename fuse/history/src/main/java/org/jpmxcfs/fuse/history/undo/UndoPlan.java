@@ -1,9 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
@@ -12,20 +10,16 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.UndoNote;
-import org.jpmxcfs.fuse.history.change.UndoNote.Intent;
 import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Failure;
-import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
-import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
@@ -83,7 +77,15 @@ public record UndoPlan(
     public UndoReport carryOut(UndoReport preview, Author by, Optional<String> numberedBy)
             throws IOException {
         List<Action> done = new ArrayList<>();
-        Optional<Failure> failure = write(files.actions(), changes, by, numberedBy, done::add);
+        Optional<Failure> failure =
+                isEmpty()
+                        ? Optional.empty()
+                        : write(
+                                files.actions(),
+                                changes,
+                                by,
+                                range(numberedBy, isPartial),
+                                done::add);
         return preview.with(done, files.remarks(), failure.map(Failure::reason));
     }
 
@@ -96,27 +98,17 @@ public record UndoPlan(
             List<Action> actions,
             List<ChangeHead> undone,
             Author by,
-            Optional<String> numberedBy,
+            UndoRange range,
             Consumer<Action> done)
             throws IOException {
         if (actions.isEmpty()) {
             return Optional.empty();
         }
-        Author undoing =
-                by.workingFor(
-                        Names.ofText(new AuthorText().user(by)),
-                        range(numberedBy, isPartial).request());
-        UndoneChanges names = UndoneChanges.of(undone);
-        List<Intent> intents = intentsOf(actions);
-        Deque<String> notes = new ArrayDeque<>();
-        notes.push(
-                UndoNote.of(undoing, names, intents, Optional.empty())
-                        .write(files.target().files(), System.currentTimeMillis()));
-        try {
-            return files.carryOut(
-                    actions, done, next -> announce(undoing, names, next, intents, notes));
-        } finally {
-            notes.forEach(this::discard);
+        Optional<UndoneChanges> names = Optional.of(UndoneChanges.of(undone));
+        try (Announcement notes =
+                new Announcement(files.target().files(), by, range, names, actions)) {
+            notes.begin();
+            return files.carryOut(actions, done, notes::next);
         }
     }
 
@@ -131,48 +123,8 @@ public record UndoPlan(
                         user,
                         range(numberedBy, isPartial || !isWhole),
                         UndoneChanges.of(changes),
-                        intentsOf(files.actions()))
+                        Announcement.intentsOf(files.actions()))
                 .write(files.target().files(), System.currentTimeMillis());
-    }
-
-    private static List<Intent> intentsOf(List<Action> actions) {
-        List<Intent> intents = new ArrayList<>();
-        for (Action action : actions) {
-            intents.add(new Intent(action.path(), action.present(), action.wanted()));
-            if (action.kind().displacesGuest()) {
-                intents.add(new Intent(action.presentPath(), action.present(), Optional.empty()));
-            }
-        }
-        return intents;
-    }
-
-    /**
-     * Writes a second note in place of the last such one. It also has the files of the plan that a
-     * request may change on its way, as that of the tokens.
-     */
-    private void announce(
-            Author by,
-            UndoneChanges names,
-            Action action,
-            List<Intent> planned,
-            Deque<String> notes) {
-        if (notes.size() > 1) {
-            discard(notes.pop());
-        }
-        List<Intent> touched = intentsOf(List.of(action));
-        Intent next = touched.get(0);
-        if (GuestPath.parse(next.path()) == null) {
-            planned.stream()
-                    .filter(file -> GuestPath.parse(file.path()) == null)
-                    .forEach(touched::add);
-        }
-        try {
-            notes.push(
-                    UndoNote.of(by, names, touched, Optional.of(next))
-                            .write(files.target().files(), System.currentTimeMillis()));
-        } catch (IOException withoutQuorum) {
-            // The step fails by itself, or becomes a change of its own. A rollback must go on.
-        }
     }
 
     /**
@@ -185,20 +137,21 @@ public record UndoPlan(
                 : Optional.of(node.daemon().node());
     }
 
-    private UndoRange range(Optional<String> numberedBy, boolean isPart) throws IOException {
-        boolean isInCluster =
-                files.target().files().kind(CorosyncConf.PATH) != SharedFiles.Kind.NOTHING;
+    /** A node without a cluster has the only numbers that there are. */
+    static Optional<String> numberingNode(SharedFiles tree, Optional<String> numberedBy)
+            throws IOException {
+        return tree.kind(CorosyncConf.PATH) == SharedFiles.Kind.NOTHING
+                ? Optional.empty()
+                : numberedBy;
+    }
+
+    UndoRange range(Optional<String> numberedBy, boolean isPart) throws IOException {
         LongSummaryStatistics numbers =
                 changes.stream().mapToLong(ChangeHead::number).summaryStatistics();
         return new UndoRange(
-                numbers.getMin(), numbers.getMax(), numberedBy.filter(node -> isInCluster), isPart);
-    }
-
-    private void discard(String note) {
-        try {
-            files.target().files().delete(note);
-        } catch (IOException withoutQuorum) {
-            // It expires, and the next undo deletes it. The result of this one must not be hidden.
-        }
+                numbers.getMin(),
+                numbers.getMax(),
+                numberingNode(files.target().files(), numberedBy),
+                isPart);
     }
 }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
@@ -95,8 +96,23 @@ public final class UndoPlanner {
     }
 
     /** Plans to undo all selected changes, newest first, and lists those that cannot be undone. */
-    public SelectionPlan ofAll(ChangeFilter filter, SelectionPlan.Retry retry) throws IOException {
-        return new SelectionUndo(context.selecting(filter), filter, retry).plan();
+    public SelectionPlan ofAll(UndoSelection selection, SelectionPlan.Retry retry)
+            throws IOException {
+        LongSummaryStatistics listed = new LongSummaryStatistics();
+        for (long number : selection.numbers()) {
+            listed.accept(find(number).head().number());
+        }
+        ChangeFilter filter = selection.filter();
+        if (listed.getCount() > 0) {
+            filter =
+                    new ChangeFilter(
+                            Optional.of(Moment.after(listed.getMin() - 1)),
+                            Optional.of(Moment.after(listed.getMax())),
+                            filter.by(),
+                            filter.path());
+        }
+        UndoSelection bounded = new UndoSelection(filter, selection.subject(), selection.numbers());
+        return new SelectionUndo(context.selecting(filter), bounded, retry).plan();
     }
 
     private Change find(long number) throws IOException {

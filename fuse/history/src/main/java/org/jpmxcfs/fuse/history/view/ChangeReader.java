@@ -43,7 +43,7 @@ final class ChangeReader {
      */
     private static final String UNDONE_NAME =
             """
-            CASE WHEN c.task NOT GLOB 'undo [0-9]*' THEN NULL
+            CASE WHEN c.task NOT GLOB 'undo [0-9]*' OR c.task GLOB '*:at[0-9]*' THEN NULL
             WHEN c.task GLOB '*@[^:]*' THEN (
                 SELECT iif(count(*) = 1, min(name), NULL) FROM steps WHERE entry IN (
                     SELECT earlier.change FROM edits own CROSS JOIN edits earlier

@@ -136,7 +136,9 @@ class DiskEditTest {
         }
 
         bench.carryOut(
-                bench.plan(undo -> undo.ofAll(sinceStart(), SelectionPlan.Retry.NONE).plan()));
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(sinceStart()), SelectionPlan.Retry.NONE)
+                                .plan()));
 
         assertEquals(original, bench.tree());
     }
@@ -159,7 +161,9 @@ class DiskEditTest {
 
         assertContains("ct 104 still uses storage quick", restore("").toString());
         bench.carryOut(
-                bench.plan(undo -> undo.ofAll(sinceStart(), SelectionPlan.Retry.NONE).plan()));
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(sinceStart()), SelectionPlan.Retry.NONE)
+                                .plan()));
 
         assertEquals(renamed, bench.tree());
     }

@@ -224,7 +224,9 @@ class GuestAdviceTest {
 
         UndoReport report =
                 UndoReport.preview(
-                        bench.plan(undo -> undo.ofAll(since, SelectionPlan.Retry.NONE).plan()));
+                        bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(since), SelectionPlan.Retry.NONE)
+                                        .plan()));
 
         assertEquals(
                 List.of("c: qm delsnapshot 103 s1", "c: qm migrate 103 a --online"), lines(report));

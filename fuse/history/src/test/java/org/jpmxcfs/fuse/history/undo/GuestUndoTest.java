@@ -334,7 +334,9 @@ class GuestUndoTest {
                 new ChangeFilter(
                         Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(ofAnna, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(ofAnna), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of(), plan.skipped());
         assertTrue(plan.isEmpty());
@@ -411,8 +413,8 @@ class GuestUndoTest {
         assertEquals(
                 List.of("the earlier uid of vm 103 is not restored, because vm 104 has that uid"),
                 plan.notes());
-        assertEquals("cores: 2\n", contentOf(bench.restoration("", before, false)));
-        assertEquals(config, contentOf(bench.restoration("", before, true)));
+        assertEquals("cores: 2\n", contentOf(bench.restoration(ON_A, before, false)));
+        assertEquals(config, contentOf(bench.restoration("", before, false)));
     }
 
     private static String contentOf(RestorationPlan plan) {

@@ -58,7 +58,9 @@ class SelectionUndoTest {
         provision();
         bench.answerByApi("{\"status\":\"stopped\"}");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of(), plan.skipped());
         assertEquals(5, plan.changes().size());
@@ -73,8 +75,12 @@ class SelectionUndoTest {
         Map<String, String> before = bench.tree();
         provision();
 
-        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
-        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        bench.carryOut(
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
+        UndoPlan again =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(before, bench.tree());
         assertTrue(again.isEmpty());
@@ -86,7 +92,9 @@ class SelectionUndoTest {
         provision();
         bench.answerByApi("{\"status\":\"running\"}");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertEquals(5, plan.skipped().size());
@@ -98,7 +106,9 @@ class SelectionUndoTest {
         provision();
         bench.save("ben@pve", GUEST, RESIZED + "name: kept\n");
 
-        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
+        bench.carryOut(
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
 
         assertContains("name: kept", bench.text(GUEST));
     }
@@ -109,9 +119,15 @@ class SelectionUndoTest {
         bench.save("ben@pve", "ha/resources.cfg", "vm: 103\n\tstate stopped\n");
         bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
         UndoPlan forced =
-                bench.plan(true, undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+                bench.plan(
+                        true,
+                        undo ->
+                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                        .plan());
 
         assertEquals(
                 List.of("datacenter.cfg"),
@@ -130,7 +146,9 @@ class SelectionUndoTest {
 
         UndoReport report =
                 bench.carryOut(
-                        bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
+                        bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                        .plan()));
 
         assertEquals(List.of("datacenter.cfg"), report.written());
         assertContains("token ben@pve!leak", report.skipped().get(0).reason());
@@ -141,7 +159,9 @@ class SelectionUndoTest {
         bench.save("domains.cfg", "openid: sso\n\tclient-key made-up\n");
         bench.save(TOKEN, "domains.cfg", "");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertContains(
@@ -155,7 +175,9 @@ class SelectionUndoTest {
         long replaced = bench.save(TOKEN, GUEST, "cipassword: made-up-2\n");
         bench.task(TOKEN, "qmdestroy 103", files -> files.delete(GUEST));
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals("cipassword: made-up-2\n", wanted(plan, GUEST));
         assertEquals(
@@ -179,7 +201,9 @@ class SelectionUndoTest {
         String reason =
                 "jpmxcfs finds no way to revert cores of vm 103, which still has the value from this change; another value is pending until the guest restarts";
 
-        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan again =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertContains(reason, bench.refusal(last));
         assertEquals(
@@ -193,8 +217,12 @@ class SelectionUndoTest {
             bench.save(TOKEN, GUEST, "cores: " + cores + "\n");
         }
 
-        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
-        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        bench.carryOut(
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
+        UndoPlan again =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals("cores: 1\n", bench.text(GUEST));
         assertTrue(again.isEmpty());
@@ -213,7 +241,9 @@ class SelectionUndoTest {
         }
         bench.save(GUEST, "scsi0: new:103/vm-103-disk-0.raw\n");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(7, plan.changes().size());
         assertEquals(7, plan.files().actions().size());
@@ -227,7 +257,9 @@ class SelectionUndoTest {
         bench.save(byHand(TOKEN), "priv/shadow.cfg", "");
         bench.save(byHand(TOKEN), "user.cfg", "");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertContains(
@@ -245,12 +277,16 @@ class SelectionUndoTest {
         bench.save(TOKEN, GUEST, drive.replace("nas", "san"));
         assertEquals(
                 2,
-                bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan())
+                bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                        .plan())
                         .changes()
                         .size());
         bench.save(GUEST.replace("103", "104"), "scsi0: san:104/vm-104-disk-0.raw\n");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertEquals(2, plan.skipped().size());
@@ -262,7 +298,11 @@ class SelectionUndoTest {
         long certificate = install(TOKEN);
 
         UndoPlan plan =
-                bench.plan(true, undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+                bench.plan(
+                        true,
+                        undo ->
+                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                        .plan());
 
         assertTrue(plan.isEmpty());
         assertContains(
@@ -275,7 +315,9 @@ class SelectionUndoTest {
         install("anna@pve");
         bench.save(byHand(TOKEN), "nodes/a/pveproxy-ssl.pem", Pem.of(authority().certificate()));
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan plan =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(1, plan.files().actions().size());
         assertEquals(List.of(), plan.findings());
@@ -285,13 +327,21 @@ class SelectionUndoTest {
     void shouldSayIfNothingMatches() throws IOException {
         assertEquals(
                 List.of(UndoPlan.NO_MATCH),
-                bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()).notes());
+                bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                        .plan())
+                        .notes());
         bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
-        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
+        bench.carryOut(
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(
                 List.of(),
-                bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()).notes());
+                bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                        .plan())
+                        .notes());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -90,7 +91,9 @@ class StateUndoTest {
                 new ChangeFilter(
                         Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
 
-        UndoPlan all = bench.plan(undo -> undo.ofAll(ofAnna, SelectionPlan.Retry.NONE).plan());
+        UndoPlan all =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(ofAnna), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of("datacenter.cfg"), paths(all.files()));
         assertTrue(all.notes().get(0).startsWith(UNKNOWN + " is runtime state"), all.toString());
@@ -133,8 +136,9 @@ class StateUndoTest {
 
         assertEquals(
                 Set.of("by-hand", "multipath.cfg", "deleted", "edited"), Set.copyOf(paths(plan)));
-        assertEquals(Set.of(CA, "priv/pve-root-ca.key", UNKNOWN, "of-other-node"), plan.kept());
-        assertEquals(4, plan.notes().size());
+        assertEquals(
+                Set.of(CA, "priv/pve-root-ca.key", UNKNOWN, "of-other-node"), plan.kept().keySet());
+        assertContains("is runtime state", plan.kept().get(CA));
         assertEquals(List.of(UNKNOWN), paths(bench.restoration(UNKNOWN, then, false)));
         assertEquals(List.of(UNKNOWN), paths(bench.restoration(UNKNOWN, start, true)));
     }

@@ -12,8 +12,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -26,6 +29,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.log.model.Author;
@@ -154,10 +158,33 @@ final class UndoBench implements AutoCloseable {
     }
 
     Map<String, String> tree() throws IOException {
+        return textsIn(files());
+    }
+
+    Map<String, String> treeAt(long index) throws IOException {
+        try (OpenPast past = OpenPast.of(node.data());
+                PastState then = past.at(index, ProgressListener.NONE)) {
+            return textsIn(new SequencedFiles(then::tree, null));
+        }
+    }
+
+    private static Map<String, String> textsIn(SharedFiles files) throws IOException {
         Map<String, String> texts = new TreeMap<>();
-        files().contents(List.of(""), path -> true)
+        files.contents(List.of(""), path -> true)
                 .forEach((path, content) -> texts.put(path, Names.ofBytes(content)));
         return texts;
+    }
+
+    /** A line for each of the last hundred changes. */
+    String story() throws IOException {
+        return changes().stream()
+                .map(change ->
+                        change.head().number()
+                                + " "
+                                + change.head().label()
+                                + " "
+                                + ChangeWords.of(change))
+                .collect(Collectors.joining("\n"));
     }
 
     UndoPlan plan(Planning<UndoPlan> planning) throws IOException {
@@ -206,14 +233,18 @@ final class UndoBench implements AutoCloseable {
         return report;
     }
 
-    /** Undoes all changes after one, as {@code undo --by} does. */
+    /** Undoes all changes after one, as {@code undo --since} does. */
     UndoReport undoAllAfter(long number) throws IOException {
         return undoAll(ChangeFilter.after(number, path -> true));
     }
 
     UndoReport undoAll(ChangeFilter filter) throws IOException {
+        return undoAll(UndoSelection.of(filter));
+    }
+
+    UndoReport undoAll(UndoSelection selection) throws IOException {
         SelectionPlan.Planner planner =
-                retry -> ask(new UndoOptions(false), undo -> undo.ofAll(filter, retry));
+                retry -> ask(new UndoOptions(false), undo -> undo.ofAll(selection, retry));
         SelectionPlan first = planner.plan(SelectionPlan.Retry.NONE);
         UndoReport report =
                 first.carryOut(UndoReport.preview(first.plan()), root(), Optional.empty(), planner);
@@ -248,18 +279,54 @@ final class UndoBench implements AutoCloseable {
     }
 
     RestorationPlan restoration(String path, long index, boolean isExact) throws IOException {
+        return restoration(new Subject.OfPath(path), index, isExact).files();
+    }
+
+    Restoration restoration(Subject subject, long index, boolean isExact) throws IOException {
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
-            RestorationTarget target = new RestorationTarget(files(), api, release, false);
-            return RestorationPlan.of(
-                    past,
-                    path,
-                    Moment.after(index),
-                    target,
-                    isExact,
-                    () -> view,
-                    ProgressListener.NONE);
+            RestorationTarget target =
+                    new RestorationTarget(node.filesBy(root()), api, release, false);
+            RestorationPlan files =
+                    RestorationPlan.of(
+                            past,
+                            subject,
+                            Moment.after(index),
+                            target,
+                            isExact,
+                            () -> view,
+                            ProgressListener.NONE);
+            return Restoration.of(files, past.timeline(), index, Optional.empty());
         }
+    }
+
+    /** Returns why actions have failed, by path. */
+    Map<String, String> carryOut(Restoration restoration) throws IOException {
+        Map<String, String> troubles = new TreeMap<>();
+        restoration.carryOut(
+                root(),
+                Optional.empty(),
+                (action, trouble) -> trouble.ifPresent(why -> troubles.put(action.path(), why)));
+        pid++;
+        return troubles;
+    }
+
+    /** The guest that has an id now, or had it last. */
+    Subject guest(long id) throws IOException {
+        try (HistoryView view = view()) {
+            return new Subject.OfGuest(
+                    view.guests().find(Long.toString(id), OptionalLong.empty()).orElseThrow());
+        }
+    }
+
+    Change change(long number) throws IOException {
+        try (HistoryView view = view()) {
+            return view.unabridged(number).orElseThrow();
+        }
+    }
+
+    long lastIndex() {
+        return node.lastIndex();
     }
 
     /** The lines that the history has for its newest change. */

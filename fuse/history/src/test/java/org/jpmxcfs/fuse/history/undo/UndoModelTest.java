@@ -72,7 +72,7 @@ class UndoModelTest {
 
     private void checkHistory(UndoBench bench) throws IOException {
         ModelCluster model = new ModelCluster();
-        ModelHistory history = makeHistory(bench, model);
+        ModelHistory history = makeHistory(bench, model, random);
         Map<String, String> present = bench.tree();
         Optional<UndoPlan> last = Optional.empty();
         for (long number : history.numbers()) {
@@ -108,7 +108,8 @@ class UndoModelTest {
     }
 
     /** Applies random operations to the model and the node. */
-    private ModelHistory makeHistory(UndoBench bench, ModelCluster model) throws IOException {
+    static ModelHistory makeHistory(UndoBench bench, ModelCluster model, Random random)
+            throws IOException {
         bench.task("anna@pve", "setup", files -> write(files, Map.of(), model.files(random)));
         ModelAdministrator administrator = new ModelAdministrator(model, random);
         ModelHistory history = new ModelHistory();

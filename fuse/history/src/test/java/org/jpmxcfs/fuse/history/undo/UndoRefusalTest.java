@@ -108,7 +108,9 @@ class UndoRefusalTest {
         assertContains("a disk cannot shrink", bench.refusal(large));
         assertContains(
                 "a disk cannot shrink",
-                bench.plan(undo -> undo.ofAll(since, SelectionPlan.Retry.NONE).plan())
+                bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(since), SelectionPlan.Retry.NONE)
+                                        .plan())
                         .skipped()
                         .get(0)
                         .reason());

@@ -225,7 +225,9 @@ class UndoTest {
 
         UndoReport report =
                 bench.carryOut(
-                        bench.plan(undo -> undo.ofAll(filter, SelectionPlan.Retry.NONE).plan()));
+                        bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(filter), SelectionPlan.Retry.NONE)
+                                        .plan()));
 
         assertEquals("keyboard: de\nlanguage: en\n", bench.text(OPTIONS));
         assertFalse(bench.tree().containsKey(STORAGES));
@@ -233,7 +235,9 @@ class UndoTest {
         assertEquals(
                 List.of(overtaken),
                 report.skipped().stream().map(UndoReport.Listed::number).toList());
-        UndoPlan again = bench.plan(undo -> undo.ofAll(filter, SelectionPlan.Retry.NONE).plan());
+        UndoPlan again =
+                bench.plan(undo ->
+                        undo.ofAll(UndoSelection.of(filter), SelectionPlan.Retry.NONE).plan());
         assertTrue(again.isEmpty());
         assertEquals(
                 List.of(overtaken),
@@ -397,7 +401,9 @@ class UndoTest {
 
         UndoReport report =
                 bench.carryOut(
-                        bench.plan(undo -> undo.ofAll(filter, SelectionPlan.Retry.NONE).plan()));
+                        bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(filter), SelectionPlan.Retry.NONE)
+                                        .plan()));
 
         assertEquals(
                 List.of(last + " " + agent, first + " " + agent),
@@ -407,7 +413,10 @@ class UndoTest {
         assertEquals(List.of(), bench.preview(last));
         assertEquals(
                 List.of(),
-                bench.plan(undo -> undo.ofAll(filter, SelectionPlan.Retry.NONE).plan()).changes());
+                bench.plan(undo ->
+                                undo.ofAll(UndoSelection.of(filter), SelectionPlan.Retry.NONE)
+                                        .plan())
+                        .changes());
         assertEquals(List.of("datacenter: keyboard es -> de"), bench.preview(earlier));
     }
 

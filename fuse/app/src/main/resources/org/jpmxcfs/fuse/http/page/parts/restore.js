@@ -39,17 +39,21 @@ async function carryOut(wanted, plan, close) {
   }
 }
 
-function page({ path, when }, { actions, kept, notes }, confirm, close) {
+function page({ path, when }, { actions, keptReasons, notes }, confirm, close) {
   const troubles = actions.filter(action => action.trouble);
   const heading = actions.length ? `This makes ${counted(actions.length, 'change')}` : 'Nothing to do: it is like that now';
   return html`
     <h2 id="proposal">Restore ${pathText(path)} as of ${when}</h2>
-    <p>${heading}. Nothing is deleted${kept.length ? `; ${counted(kept.length, 'newer file')} stay as they are` : ''}.</p>
-    <div class="actions">${actions.map(step)}${notes.map(note => html`<p>Note: ${note}</p>`)}</div>
+    <p>${heading}.</p>
+    <div class="actions">${actions.map(step)}${Object.entries(keptReasons).map(kept)}${notes.map(note => html`<p>Note: ${note}</p>`)}</div>
     <footer>
       <button @click=${close}>Cancel</button>
       ${actions.length ? html`<button class="primary" autofocus ?disabled=${troubles.length > 0} @click=${confirm}>Restore</button>` : nothing}
     </footer>`;
+}
+
+function kept([path, reason]) {
+  return html`<p>${pathText(path)} is kept: ${reason}</p>`;
 }
 
 function step({ kind, path, trouble, difference }) {

@@ -5,6 +5,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,12 +23,12 @@ import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.undo.reversal.ApiUpdate;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.Subnet;
-import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.check.ChangeCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
@@ -48,13 +49,13 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * The actions that give files an earlier or prepared content. The plan can be shown before it is
  * carried out; a file that others change in between is not written.
  *
- * <p>{@link ActionPlanner} finds the actions, and {@link PlanWriter} writes them.
+ * <p>{@link ActionPlanner} collects the actions, and {@link PlanWriter} writes them.
  */
 public final class RestorationPlan {
     private final RestorationTarget target;
     private final List<Action> actions;
     private final Set<String> direct;
-    private final Set<String> kept;
+    private final SortedMap<String, String> kept;
     private final List<String> notes;
     private final List<String> remarks = new ArrayList<>();
     private final Map<String, Optional<byte[]>> earlier = new HashMap<>();
@@ -165,12 +166,12 @@ public final class RestorationPlan {
             RestorationTarget target,
             List<Action> actions,
             Set<String> direct,
-            Set<String> kept,
+            SortedMap<String, String> kept,
             List<String> notes) {
         this.target = target;
         this.actions = List.copyOf(actions);
         this.direct = Set.copyOf(direct);
-        this.kept = Set.copyOf(kept);
+        this.kept = Collections.unmodifiableSortedMap(kept);
         this.notes = Stream.concat(notes.stream(), wayOfGuests().stream()).toList();
     }
 
@@ -196,10 +197,10 @@ public final class RestorationPlan {
                                 + way);
     }
 
-    /** Plans to restore a path as of a moment. If exact, files that were created since then go. */
+    /** Plans to restore a guest or a path as of a moment; see {@link PastPlanner}. */
     public static RestorationPlan of(
             OpenPast past,
-            String path,
+            Subject subject,
             Moment moment,
             RestorationTarget now,
             boolean isExact,
@@ -207,9 +208,7 @@ public final class RestorationPlan {
             ProgressListener progress)
             throws IOException {
         try (PastState then = past.at(moment, progress)) {
-            RestorationPlan plan =
-                    new ActionPlanner(now, isExact)
-                            .plan(then, path, past.isAlone(), guests, StateFiles.in(past));
+            RestorationPlan plan = new PastPlanner(past, then, now, isExact, guests).plan(subject);
             plan.actions.forEach(action -> plan.earlier.put(action.path, action.wanted()));
             return plan;
         }
@@ -263,8 +262,8 @@ public final class RestorationPlan {
         return StepOrder.of(actions(), direct, target);
     }
 
-    /** Paths that did not exist then or still hold true, and are kept. */
-    public Set<String> kept() {
+    /** The paths that a restore leaves as they are, each with the reason and the remedy. */
+    public SortedMap<String, String> kept() {
         return kept;
     }
 

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.SecretFile;
@@ -88,6 +89,27 @@ public final class FileReversal {
             throw new ConflictException(edit.key(), "is in a file that cannot be read");
         }
         return reverted(edit, versions.get(0), versions.get(1), versions.get(2)).content();
+    }
+
+    /** One version of a file, in which some objects are as in another version. */
+    public static Optional<byte[]> withObjectsOf(
+            String path,
+            Optional<byte[]> base,
+            Optional<byte[]> other,
+            Predicate<ObjectChange> isChosen)
+            throws ConflictException {
+        Optional<ObjectFile> read = ObjectFile.read(path, base);
+        Optional<ObjectFile> source = ObjectFile.read(path, other);
+        if (read.isEmpty() || source.isEmpty()) {
+            throw new ConflictException(Printable.path(path) + " cannot be read as settings");
+        }
+        ObjectFile result = read.get();
+        for (ObjectChange change : source.get().changesTo(read.get())) {
+            if (isChosen.test(change)) {
+                result = reverted(change, source.get(), read.get(), result);
+            }
+        }
+        return result.content();
     }
 
     /** The present file without one change of an object. */

@@ -1,0 +1,92 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.change.UndoRange;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.materializer.history.Timeline;
+
+/**
+ * A planned restore of a past state. The history shows it as one change, which can be undone.
+ *
+ * @param range the entries since that state, and its time
+ */
+public record Restoration(RestorationPlan files, UndoRange range) {
+    /** Each history reads the whole note at each step, so a note must be short. */
+    private static final int ACTIONS_PER_NOTE = 100;
+
+    /** The restore of the state after an entry, which is that of a time if the user gave one. */
+    public static Restoration of(
+            RestorationPlan files, Timeline timeline, long index, Optional<Instant> time)
+            throws IOException {
+        Instant shown = time.isPresent() ? time.get() : timeOf(timeline, index);
+        return new Restoration(
+                files,
+                UndoRange.ofRestore(index + 1, Math.max(index + 1, timeline.lastIndex()), shown));
+    }
+
+    /** The oldest state has no entry, and an election has no time; the next entry stands in. */
+    private static Instant timeOf(Timeline timeline, long index) throws IOException {
+        try (JournalReader entries =
+                timeline.entriesFrom(Math.max(index, timeline.baseIndex() + 1))) {
+            for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
+                if (entry.timeMillis() > 0) {
+                    return Instant.ofEpochMilli(entry.timeMillis());
+                }
+            }
+        }
+        return Instant.now();
+    }
+
+    /**
+     * Carries out each action by itself: one locked guest must not hold up the recovery of a tree.
+     *
+     * @param by the process that writes
+     * @param numberedBy see {@link UndoPlan#numberedBy}
+     * @param outcome gets each action, with the reason if it has failed
+     */
+    public void carryOut(
+            Author by, Optional<String> numberedBy, BiConsumer<Action, Optional<String>> outcome)
+            throws IOException {
+        SharedFiles tree = files.target().files();
+        UndoRange numbered = range.withNode(UndoPlan.numberingNode(tree, numberedBy));
+        List<Action> actions = files.steps().stream().map(RestorationPlan.Step::action).toList();
+        for (int from = 0; from < actions.size(); from += ACTIONS_PER_NOTE) {
+            List<Action> some =
+                    actions.subList(from, Math.min(actions.size(), from + ACTIONS_PER_NOTE));
+            try (Announcement notes =
+                    new Announcement(tree, by, numbered, Optional.empty(), some)) {
+                begin(notes);
+                for (Action action : some) {
+                    outcome.accept(
+                            action,
+                            files.carryOut(List.of(action), done -> {}, notes::next)
+                                    .map(RestorationPlan.Failure::reason));
+                }
+            }
+        }
+    }
+
+    /** The dry run: passes each action with its obstacle, if it has one. */
+    public void rehearse(BiConsumer<Action, Optional<String>> outcome) {
+        files.steps().stream()
+                .map(RestorationPlan.Step::action)
+                .forEach(action -> outcome.accept(action, RestorationPlan.obstacle(action)));
+    }
+
+    private static void begin(Announcement notes) {
+        try {
+            notes.begin();
+        } catch (IOException fullOrWithoutQuorum) {
+            // A restore may be what makes room in a full tree. Otherwise each action says why.
+        }
+    }
+}

@@ -1,0 +1,265 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
+import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
+import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.RefusedException;
+
+/** The changes of an {@link UndoSelection}, each narrowed to its subject, with their versions. */
+final class SelectedChanges {
+    /** A file under the name that it had at one time. The content is empty if there was none. */
+    private record State(String path, Optional<byte[]> content) {
+        boolean hasSameSettings(State other) {
+            if (content.isEmpty() || other.content.isEmpty()) {
+                return content.isEmpty() && other.content.isEmpty();
+            }
+            return path.equals(other.path)
+                    && (Versions.isSame(content, other.content) || isOnlyRewritten(other));
+        }
+
+        /** Proxmox's API writes a file in its own order and spelling. */
+        private boolean isOnlyRewritten(State other) {
+            Optional<ObjectFile> own = ObjectFile.read(path, content);
+            Optional<ObjectFile> others = ObjectFile.read(path, other.content);
+            return own.isPresent()
+                    && others.isPresent()
+                    && own.get().changesTo(others.get()).isEmpty()
+                    && own.get().otherLines().equals(others.get().otherLines());
+        }
+    }
+
+    private final ChangeUndo.Context context;
+    private final UndoSelection selection;
+    private final List<Change> changes = new ArrayList<>();
+    private final Set<String> notes = new TreeSet<>();
+    private final Set<String> unchanged = new HashSet<>(); // see fileOf
+
+    SelectedChanges(ChangeUndo.Context context, UndoSelection selection) throws IOException {
+        this.context = context;
+        this.selection = selection;
+        select();
+        notes.addAll(removeStates(changes));
+        context.load(changes);
+        if (selection.subject() instanceof Subject.OfGuest guest) {
+            separateParts(guest);
+        }
+        Collections.reverse(changes);
+    }
+
+    /** Newest first. */
+    List<Change> all() {
+        return changes;
+    }
+
+    /** Sentences about what is not selected. */
+    Set<String> notes() {
+        return notes;
+    }
+
+    ChangeUndo undoOf(Change change) throws IOException {
+        return new ChangeUndo(context, change, selection.namedPath(), false);
+    }
+
+    private void select() throws IOException {
+        Map<Long, ChangeHead> listed = new TreeMap<>();
+        for (long entry : selection.numbers()) {
+            ChangeHead head = context.view().change(entry).orElseThrow().head();
+            listed.put(head.number(), head);
+        }
+        ChangeQuery query = ChangeQuery.includingQuiet(selection.subject(), selection.filter());
+        List<Change> found = new ArrayList<>();
+        context.view()
+                .forEach(query, change -> !isWanted(change.head(), listed) || found.add(change));
+        HistoryView.Expander expander = context.view().expander(query);
+        for (Change change : found) {
+            listed.remove(change.head().number());
+            changes.add(
+                    isTaskOfGuest(change)
+                            ? context.view().unabridged(change.head().number()).orElseThrow()
+                            : expander.expand(change));
+        }
+        changes.removeIf(
+                change -> isRoutine(change) || (selection.isOfPeriod() && onlyApplies(change)));
+        for (ChangeHead other : listed.values()) {
+            notes.add(
+                    "change %s is not selected, because it is of another user, guest or path"
+                            .formatted(other.label()));
+        }
+        if (selection.isOfUser()) {
+            withoutUser().ifPresent(notes::add);
+        }
+    }
+
+    /** A repeated undo of a user's changes must not take back the first one. */
+    private boolean isWanted(ChangeHead head, Map<Long, ChangeHead> listed) {
+        if (selection.isOfUser()) {
+            return head.undo().isEmpty() || head.isRestore();
+        }
+        return selection.numbers().isEmpty() || listed.containsKey(head.number());
+    }
+
+    /** A task of a guest is undone as a whole: its destruction has also edited pools and jobs. */
+    private boolean isTaskOfGuest(Change change) {
+        return selection.subject() instanceof Subject.OfGuest
+                && change.head().madeBy() == ChangeOrigin.PROXMOX
+                && change.head().undo().isEmpty()
+                && change.head().takeover().isEmpty()
+                && change.files().stream().anyMatch(ChangedFile::isOfGuest);
+    }
+
+    /**
+     * Whether a start has only applied pending values. They were chosen by other changes, and those
+     * before the period stay.
+     */
+    private static boolean onlyApplies(Change change) {
+        return !change.head().isEdit()
+                && change.objects().stream()
+                        .flatMap(object -> object.events().stream())
+                        .map(Event::operation)
+                        .allMatch(event ->
+                                event instanceof Event.PendingApplied
+                                        || event instanceof Event.Bookkeeping);
+    }
+
+    /** Routine changes are left as they are, except directories. */
+    static boolean isRoutine(Change change) {
+        return change.objects().stream()
+                .allMatch(object -> object.isRoutine() && !object.file().isDirectory());
+    }
+
+    /** Removes the changes of nothing but Proxmox's state, and returns notes on its files. */
+    Set<String> removeStates(List<Change> some) throws IOException {
+        Set<String> left = new TreeSet<>();
+        for (Iterator<Change> all = some.iterator(); all.hasNext(); ) {
+            ChangeUndo undo = undoOf(all.next());
+            left.addAll(undo.statesLeft());
+            if (undo.isOnlyState()) {
+                all.remove();
+            }
+        }
+        return left;
+    }
+
+    /** Gives the parts of shared files versions that differ by nothing but the guest's objects. */
+    private void separateParts(Subject.OfGuest guest) throws IOException {
+        for (int i = 0; i < changes.size(); i++) {
+            Change change = changes.get(i);
+            if (!isTaskOfGuest(change)) {
+                List<ChangedFile> parts = new ArrayList<>();
+                for (ChangedFile file : change.files()) {
+                    parts.add(guest.ownsFile(file.path()) ? file : partOf(file, guest));
+                }
+                changes.set(i, change.withFiles(parts));
+            }
+        }
+    }
+
+    private ChangedFile partOf(ChangedFile file, Subject.OfGuest guest) throws RefusedException {
+        FileVersions versions = context.versions();
+        Optional<String> path = Optional.of(file.path());
+        ChangedFile part =
+                new ChangedFile(
+                        path,
+                        path,
+                        file.indexBefore(),
+                        file.indexAfter(),
+                        false,
+                        file.guest(),
+                        file.objects(),
+                        false);
+        Optional<byte[]> after = versions.after(file);
+        try {
+            Optional<byte[]> before =
+                    FileReversal.withObjectsOf(
+                            file.path(), after, versions.before(file), it -> guest.owns(it.key()));
+            versions.add(part, before, after);
+        } catch (ConflictException inseparable) {
+            throw new RefusedException(
+                    inseparable.getMessage(), "give the path of a file in place of the guest");
+        }
+        return part;
+    }
+
+    /** Warns of changes in the same period whose user is unknown, and may be the selected one. */
+    private Optional<String> withoutUser() throws IOException {
+        ChangeFilter filter = selection.filter();
+        ChangeFilter ofAll =
+                new ChangeFilter(filter.since(), filter.until(), Optional.empty(), filter.path());
+        List<String> labels = new ArrayList<>();
+        context.view()
+                .forEach(
+                        ChangeQuery.of(selection.subject(), ofAll),
+                        change -> {
+                            Author by = change.head().by();
+                            if (!by.isKnown() || by.awaitsUser()) {
+                                labels.add(change.head().label());
+                            }
+                            return true;
+                        });
+        return labels.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "changes whose user is unknown are not selected: "
+                                + String.join(", ", labels));
+    }
+
+    /**
+     * Finds the files that are as they were before a complete selection, as after an earlier undo
+     * of it, or a migration there and back. Their changes need no undo, so none is refused.
+     */
+    void findUnchanged(Draft present) throws IOException {
+        if (!selection.isComplete()) {
+            return;
+        }
+        Map<String, State> oldest = new HashMap<>();
+        Set<String> renamed = new HashSet<>();
+        for (Change change : changes) {
+            Set<String> seen = new HashSet<>();
+            for (ChangedFile file : change.files()) {
+                Set<String> names = new HashSet<>();
+                file.paths().forEach(path -> names.add(PlanPart.fileOf(path)));
+                if (file.isDirectory() || names.size() > 1 || !seen.addAll(names)) {
+                    renamed.addAll(names);
+                }
+                oldest.put(
+                        PlanPart.fileOf(file.path()),
+                        new State(file.paths().get(0), context.versions().before(file)));
+            }
+        }
+        oldest.keySet().removeAll(renamed);
+        for (Map.Entry<String, State> file : oldest.entrySet()) {
+            String path = present.locate(file.getValue().path);
+            if (file.getValue().hasSameSettings(new State(path, present.content(path)))) {
+                unchanged.add(file.getKey());
+            }
+        }
+    }
+
+    /** Whether {@link #findUnchanged} has found a file. */
+    boolean isUnchanged(ChangedFile file) {
+        return unchanged.contains(PlanPart.fileOf(file.path()));
+    }
+}

@@ -1,0 +1,47 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.util.Optional;
+import java.util.Set;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.view.Subject;
+
+/**
+ * The changes that one undo takes back: those that meet all conditions.
+ *
+ * @param subject of each change, only what it did to this guest or path
+ * @param numbers entries of the changes that the user has listed; empty for no such condition
+ */
+public record UndoSelection(ChangeFilter filter, Subject subject, Set<Long> numbers) {
+    public UndoSelection {
+        numbers = Set.copyOf(numbers);
+    }
+
+    /** The whole changes that a filter selects. */
+    public static UndoSelection of(ChangeFilter filter) {
+        return new UndoSelection(filter, Subject.OfPath.EVERYTHING, Set.of());
+    }
+
+    /**
+     * Whether it is all that one user did in a period. That undo cleans up after the user. Any
+     * other selection has everybody's work, so it keeps new guests that have disks.
+     */
+    boolean isOfUser() {
+        return filter.by().isPresent() && numbers.isEmpty();
+    }
+
+    /** Whether it has everybody's changes in a period. */
+    boolean isOfPeriod() {
+        return filter.by().isEmpty() && numbers.isEmpty();
+    }
+
+    /** Whether that period reaches up to the present. */
+    boolean isComplete() {
+        return isOfPeriod() && filter.until().isEmpty();
+    }
+
+    /** The path that the user has given. */
+    Optional<String> namedPath() {
+        return Optional.of(subject.path())
+                .filter(path -> subject instanceof Subject.OfPath && !path.isEmpty());
+    }
+}

@@ -1,0 +1,306 @@
+package org.jpmxcfs.fuse.history.undo.plan;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.GuestIds;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.DependentObjects;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
+import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
+import org.jpmxcfs.fuse.history.undo.reversal.EditOrigins;
+import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
+import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
+import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.undo.reversal.VolumeFacts;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.fuse.proxmox.StorageTypes;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * What a restore does with guests. One that existed then gets its past settings on the node where
+ * it is now; see {@link GuestReversal}. A new one goes only if it is stopped and, unless the
+ * restore is exact, has no disks.
+ */
+final class PastGuests {
+    private final PastState then;
+    private final RestorationTarget target;
+    private final SharedFiles now;
+    private final boolean isExact;
+    private final GuestHistory history;
+    private final ActionPlanner out;
+    private final KeptPaths kept;
+    private final GuestIds presentGuests;
+    private final Map<Long, GuestPath> pastGuests;
+    private final SectionFile pastStorages;
+    private final Set<Long> planned = new HashSet<>();
+    private final Set<Long> moved = new TreeSet<>(); // have come here from another node
+    private final List<GuestPath> newGuests = new ArrayList<>(); // may have to stay
+
+    PastGuests(
+            PastState then,
+            RestorationTarget target,
+            boolean isExact,
+            GuestHistory history,
+            ActionPlanner out,
+            KeptPaths kept)
+            throws IOException {
+        this.then = then;
+        this.target = target;
+        this.now = target.files();
+        this.isExact = isExact;
+        this.history = history;
+        this.out = out;
+        this.kept = kept;
+        this.presentGuests = GuestIds.of(now);
+        this.pastGuests = then.guests();
+        this.pastStorages = SectionFile.of(StorageTypes.PATH, then.content(StorageTypes.PATH));
+    }
+
+    boolean existed(long id) {
+        return pastGuests.containsKey(id);
+    }
+
+    /** Plans the guests that {@link #delete} has put off, once all others are planned. */
+    void finish() throws IOException {
+        for (long id : moved) {
+            restore(id);
+        }
+        removeNewGuests();
+    }
+
+    /** Gives a guest that existed then its past settings. */
+    void restore(long id) throws IOException {
+        if (!planned.add(id)) {
+            return;
+        }
+        GuestPath past = pastGuests.get(id);
+        GuestPath guest = presentGuests.holder(past.id()).orElse(past);
+        String path = guest.toString();
+        byte[] content = then.content(past.toString()).orElseThrow();
+        Optional<byte[]> present = now.readIfFile(path);
+        GuestPath place = guest;
+        try {
+            EditOrigins origins = EditOrigins.PROXMOX;
+            if (present.isPresent()
+                    && !(guest.equals(past) && Arrays.equals(content, present.get()))) {
+                Optional<List<Change>> since = history.changesAfter(guest.id(), then.index());
+                if (since.isEmpty() && !Arrays.equals(content, present.get())) {
+                    throw GuestHistory.anotherGuest(past, guest, then.index());
+                }
+                origins = since.map(EditOrigins::of).orElse(origins);
+            }
+            Versions versions = new Versions(path, Optional.of(content), present, present);
+            Set<String> dispensable =
+                    new DiskExchanges(target, guest, Optional.empty(), pastStorages::find)
+                            .dispensable(versions.before(), present);
+            Reversal reversal =
+                    GuestReversal.restored(
+                            versions,
+                            VolumeFacts.of(target.destroyedVolumes(guest), dispensable),
+                            origins);
+            reversal.notes().forEach(out::note);
+            // A move to a member may have rescued the guest from a failed node.
+            boolean movesBack =
+                    !guest.equals(past)
+                            && !target.mayBeMember(guest.node())
+                            && target.mayMoveBack(guest, origins.ofLocation())
+                            && !target.lacksNode(past.node());
+            if (present.isPresent()
+                    && (movesBack || !Versions.isSame(reversal.content(), present))) {
+                RestorationTarget.requireUnlocked(guest, present.get());
+                if (target.isEditWithoutEffect(guest, origins)) {
+                    out.writeDirectly(path);
+                }
+            }
+            if (movesBack) {
+                out.addDeletion(path);
+                place = past;
+            }
+            out.addParents(place.toString());
+            out.addFile(place.toString(), reversal.content().orElseThrow());
+            if (!reversal.findings().isEmpty()) {
+                Action rest =
+                        new Action(Kind.REPLACE, place.toString(), content, reversal.content());
+                out.add(
+                        rest.refused(
+                                "a disk or snapshot cannot be restored; see the 'Note:' lines of this output for the reason"));
+            } else if (reversal.notes().isEmpty()
+                    && Versions.isSame(reversal.content(), present)
+                    && !Versions.isSame(versions.before(), present)) {
+                out.note(
+                        "%s differs only in parts that a restore never changes, such as its lock or the order of its lines"
+                                .formatted(ObjectFile.keyOf(guest)));
+            }
+        } catch (RefusedException | ConflictException refused) {
+            out.add(new Action(Kind.REPLACE, path, content, present).refused(refused.getMessage()));
+        }
+        if (!place.equals(past)) {
+            out.note(
+                    "%s is not moved from its current node, %s"
+                            .formatted(ObjectFile.keyOf(guest), guest.node()));
+        }
+    }
+
+    /**
+     * Plans to delete a guest that was created since then. Returns false if it has only moved, or
+     * if {@link #finish} decides.
+     */
+    boolean delete(GuestPath guest, byte[] content) throws IOException {
+        if (pastGuests.containsKey(guest.id())) {
+            moved.add(guest.id());
+            return false;
+        } else if (!isExact) {
+            newGuests.add(guest);
+            return false;
+        }
+        try {
+            RestorationTarget.requireUnlocked(guest, content);
+            target.requireStopped(guest);
+        } catch (RefusedException refused) {
+            out.add(
+                    new Action(Kind.DELETE, guest.toString(), null, Optional.of(content))
+                            .refused(refused.getMessage()));
+            return false;
+        }
+        out.addDeletion(guest.toString());
+        return true;
+    }
+
+    /** Deletes the new guests that are stopped and have no disks of their own. */
+    private void removeNewGuests() throws IOException {
+        if (newGuests.isEmpty()) {
+            return;
+        }
+        Set<String> held = disksOfOtherGuests();
+        for (GuestPath guest : newGuests) {
+            String path = guest.toString();
+            Optional<String> reason = whyKept(guest, now.read(path).orElse(new byte[0]), held);
+            if (reason.isPresent()) {
+                kept.add(path, reason.get());
+            } else {
+                out.addDeletion(path);
+                if (then.content(guest.firewall()).isEmpty()) {
+                    out.addVersion(guest.firewall(), Optional.empty());
+                }
+            }
+        }
+    }
+
+    /** The disks that the guests which are not new have after the restore. */
+    private Set<String> disksOfOtherGuests() throws IOException {
+        Map<Long, Optional<byte[]>> contents = new HashMap<>();
+        for (GuestPath guest : presentGuests.paths()) {
+            if (pastGuests.containsKey(guest.id())) {
+                contents.put(guest.id(), now.readIfFile(guest.toString()));
+            }
+        }
+        for (Action action : out.all()) {
+            GuestPath guest = GuestPath.parse(action.path());
+            if (guest != null && action.refusal().isEmpty() && action.wanted().isPresent()) {
+                contents.put(guest.id(), action.wanted());
+            }
+        }
+        return contents.values().stream()
+                .flatMap(Optional::stream)
+                .flatMap(content -> GuestRemoval.disksIn(content).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Adds the firewall, the HA resource and the permissions of a guest. */
+    void restoreOtherParts(Subject.OfGuest guest) throws IOException {
+        if (staysAsNew(guest.guest().path().id())) {
+            return;
+        }
+        out.addVersion(guest.firewall(), then.content(guest.firewall()));
+        for (String path : Subject.OfGuest.SHARED_FILES) {
+            Optional<byte[]> past = then.content(path);
+            Optional<byte[]> present = now.readIfFile(path);
+            List<ObjectChange> since = ObjectFile.changes(path, past, present);
+            try {
+                Set<ObjectKey> chosen = restorableParts(guest, since);
+                out.addVersion(
+                        path,
+                        FileReversal.withObjectsOf(
+                                path, present, past, it -> chosen.contains(it.key())));
+            } catch (ConflictException unreadable) {
+                out.note(
+                        "%s, so the guest's entries in it are not restored"
+                                .formatted(unreadable.getMessage()));
+            }
+        }
+    }
+
+    /** Without the permissions of those who are gone: the next user of that name would get them. */
+    private Set<ObjectKey> restorableParts(Subject.OfGuest guest, List<ObjectChange> since) {
+        Set<ObjectKey> parts = new HashSet<>();
+        for (ObjectChange part : since.stream().filter(it -> guest.owns(it.key())).toList()) {
+            since.stream()
+                    .filter(other -> other.effect() == ObjectChange.Effect.REMOVED)
+                    .map(ObjectChange::key)
+                    .filter(owner -> DependentObjects.belongsTo(owner, part))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            gone ->
+                                    out.note(
+                                            Printable.line(
+                                                    "%s is not restored, because %s has since been removed"
+                                                            .formatted(part.key(), gone))),
+                            () -> parts.add(part.key()));
+        }
+        return parts;
+    }
+
+    /** Whether a guest stays that did not have its id then. Nothing of the past is for it. */
+    boolean staysAsNew(long id) throws IOException {
+        Optional<GuestPath> holder = presentGuests.holder(id);
+        if (holder.isEmpty() || !pastGuests.containsKey(id)) {
+            return holder.filter(guest -> !out.isDeleted(guest.toString())).isPresent();
+        }
+        Optional<byte[]> past = then.content(pastGuests.get(id).toString());
+        return !Versions.isSame(past, now.readIfFile(holder.get().toString()))
+                && history.changesAfter(id, then.index()).isEmpty();
+    }
+
+    /** Why a new guest stays, and how to remove it; empty if its configuration can go. */
+    private Optional<String> whyKept(GuestPath guest, byte[] content, Set<String> heldByOthers)
+            throws IOException {
+        Optional<RefusedException> disks = GuestRemoval.obstacle(guest, content, heldByOthers);
+        if (disks.isPresent()) {
+            return disks.map(RefusedException::getMessage);
+        }
+        try {
+            RestorationTarget.requireUnlocked(guest, content);
+            target.requireStopped(guest);
+        } catch (RefusedException inUse) {
+            return Optional.of(inUse.reason() + "; " + GuestRemoval.advice(guest));
+        }
+        // Without the API, only the guests of this node are known to be stopped.
+        if (!target.bypassesApi() && !GuestRemoval.isProtected(content)) {
+            return Optional.empty();
+        }
+        String state = target.bypassesApi() ? "may be running" : "protected";
+        return Optional.of(
+                kept.withRemoval(
+                        guest.toString(),
+                        "%s is new, and %s".formatted(ObjectFile.keyOf(guest), state)));
+    }
+}

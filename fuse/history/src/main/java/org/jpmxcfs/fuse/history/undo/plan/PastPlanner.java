@@ -1,0 +1,279 @@
+package org.jpmxcfs.fuse.history.undo.plan;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.files.TrialPaths;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.UndoNote;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.FirewallFile;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.log.model.CredentialFile;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.WatchedFiles;
+import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+
+/**
+ * Compares a past state with the present, for one restore. Settings that were made since go, also
+ * if they have a file of their own. A new file that may be the only way to some data stays, unless
+ * the restore is exact. {@link PastGuests} decides about guests.
+ */
+final class PastPlanner {
+    /** A past trial that came back would undo what was confirmed since then. */
+    private static final String TRIAL = TrialPaths.DIRECTORY;
+
+    /**
+     * The paths of a change of the engine begin with this. Past files would start it again, and
+     * without the present ones it would end halfway.
+     */
+    private static final String SWITCHOVER = TreePaths.OWN + "/switchover";
+
+    /** With past ones, a node that has left its cluster would look for it again. */
+    private static final Set<String> OF_CLUSTER =
+            Set.of(CorosyncConf.PATH, TreePaths.OWN + "/ca.crt", TreePaths.OWN + "/ca.key");
+
+    /** Ceph's daemons, which no restore stops, cannot restart without it. */
+    private static final String CEPH = "ceph.conf";
+
+    private final PastState then;
+    private final RestorationTarget target;
+    private final SharedFiles now;
+    private final boolean isExact;
+    private final boolean hasLeftCluster;
+    private final StateFiles states;
+    private final ActionPlanner out;
+    private final KeptPaths kept;
+    private final PastGuests guests;
+
+    PastPlanner(
+            OpenPast past,
+            PastState then,
+            RestorationTarget target,
+            boolean isExact,
+            GuestHistory history)
+            throws IOException {
+        this.then = then;
+        this.target = target;
+        this.now = target.files();
+        this.isExact = isExact;
+        this.hasLeftCluster =
+                past.isAlone()
+                        && now.kind(CorosyncConf.PATH) == SharedFiles.Kind.NOTHING
+                        && then.tree().find(CorosyncConf.PATH) != null;
+        this.states = StateFiles.in(past);
+        this.out = new ActionPlanner(target, isExact);
+        this.kept = new KeptPaths(then.index());
+        this.guests = new PastGuests(then, target, isExact, history, out, kept);
+    }
+
+    RestorationPlan plan(Subject subject) throws IOException {
+        addPath(subject.path());
+        guests.finish();
+        if (subject instanceof Subject.OfGuest guest) {
+            guests.restoreOtherParts(guest);
+        }
+        keepFirewalls(subject.path());
+        return out.planKeeping(kept.reasons());
+    }
+
+    private void addPath(String path) throws IOException {
+        GuestPath guest = GuestPath.parse(path);
+        if (guest != null && guests.existed(guest.id())) {
+            guests.restore(guest.id());
+            return;
+        }
+        SharedFiles.Kind kind = now.kind(path);
+        boolean mayGo = isExact || kind == SharedFiles.Kind.DIRECTORY || hasOnlySettings(path);
+        if (mayGo && kind != SharedFiles.Kind.NOTHING && then.findName(path).isEmpty()) {
+            delete(path);
+            return;
+        }
+        String pathThen = then.nameOf(path);
+        if (TreePaths.isSecret(pathThen) && !TreePaths.isSecret(path)) {
+            throw new RefusedException(
+                    "%s was the secret %s then, and others could read it under its present name"
+                            .formatted(Printable.path(path), Printable.path(pathThen)),
+                    "restore that path instead");
+        }
+        out.addParents(path);
+        add(then.tree().find(pathThen), pathThen, path);
+    }
+
+    private void add(Attributes entry, String pathThen, String path) throws IOException {
+        if (isUnderway(path)) {
+            return;
+        }
+        if (!entry.isDirectory()) {
+            GuestPath guest = GuestPath.parse(path);
+            if (guest != null && path.equals(pathThen)) {
+                guests.restore(guest.id());
+            } else {
+                out.addFile(path, then.content(pathThen).orElseThrow());
+            }
+            return;
+        }
+        if (!path.isEmpty()) {
+            out.addDirectory(path);
+        }
+        List<Attributes> children = new ArrayList<>(then.list(pathThen));
+        children.sort(Comparator.comparing(Attributes::name));
+        for (Attributes child : children) {
+            String next = ActionPlanner.below(path, child.name());
+            String nextThen = ActionPlanner.below(pathThen, child.name());
+            if (hasLeftCluster && OF_CLUSTER.contains(next)) {
+                kept.addRestorable(next, "this node has left its cluster since");
+            } else if (next.equals(CorosyncConf.PATH) && hasOtherMembers(then.content(nextThen))) {
+                kept.addRestorable(next, "nodes have joined or left the cluster since");
+            } else if (CredentialFile.at(next).isPresent()) {
+                if (!child.isDirectory()
+                        && !Versions.isSame(then.content(nextThen), now.readIfFile(next))) {
+                    out.note(RevokedSecrets.refusal(next, then.index()).getMessage());
+                }
+            } else if (!staysAsState(
+                    next, child.isDirectory() ? Optional.empty() : then.content(nextThen))) {
+                add(child, nextThen, next);
+            }
+        }
+        addNewer(pathThen, path);
+    }
+
+    private void addNewer(String pathThen, String path) throws IOException {
+        for (String child : new TreeSet<>(now.list(path))) {
+            if (then.tree().find(ActionPlanner.below(pathThen, child)) == null) {
+                deleteUnnamed(ActionPlanner.below(path, child));
+            }
+        }
+    }
+
+    /** Plans to delete a path and everything below it. Returns false if something has to stay. */
+    private boolean delete(String path) throws IOException {
+        if (isUnderway(path)) {
+            return false;
+        }
+        GuestPath guest = GuestPath.parse(path);
+        Optional<byte[]> content = guest == null ? Optional.empty() : now.readIfFile(path);
+        if (content.isPresent()) {
+            return guests.delete(guest, content.get());
+        }
+        boolean isWhole = true;
+        for (String child : new TreeSet<>(now.list(path))) {
+            isWhole &= deleteUnnamed(ActionPlanner.below(path, child));
+        }
+        if (now.kind(path) == SharedFiles.Kind.DIRECTORY) {
+            // Proxmox expects its directories, and the restore writes its note below one.
+            isWhole &=
+                    isExact
+                            && !BackgroundPaths.isOfServices(path)
+                            && !TreePaths.isWithin(UndoNote.DIRECTORY, path);
+        }
+        if (isWhole) {
+            out.addDeletion(path);
+        }
+        return isWhole;
+    }
+
+    /** Like {@link #delete}, but keeps what only an explicit path may remove. */
+    private boolean deleteUnnamed(String path) throws IOException {
+        if (now.kind(path) == SharedFiles.Kind.DIRECTORY) {
+            return delete(path);
+        } else if (BackgroundPaths.isOfServices(path) || staysAsState(path, Optional.empty())) {
+            return false;
+        }
+        if (CredentialFile.at(path).isPresent()) {
+            kept.addNew(path, "it is a new credential of jpmxcfs");
+        } else if (path.equals(CorosyncConf.PATH)) {
+            kept.add(path, "the cluster is new; 'jpmxcfs node separate' takes a node out of it");
+        } else if (isExact || hasOnlySettings(path)) {
+            return delete(path);
+        } else if (ChangeFilter.isInView(path)) {
+            kept.addNew(path, "it is new, and may hold more than settings");
+        }
+        return false;
+    }
+
+    /**
+     * Whether a file that is not named stays, because Proxmox has a newer state in it, or would act
+     * on one that is of no use. It is listed as kept, unless the history hides it too.
+     */
+    private boolean staysAsState(String path, Optional<byte[]> past) throws IOException {
+        Optional<byte[]> present = now.readIfFile(path);
+        if (present.isEmpty() || BackgroundPaths.isOfServices(path)) {
+            return present.isPresent() || BackgroundPaths.isEphemeral(path);
+        }
+        if (Versions.isSame(present, past) || !states.isState(path, then.index())) {
+            return false;
+        }
+        String reason = "it is runtime state that Proxmox maintains";
+        if (past.isPresent()) {
+            kept.addRestorable(path, reason);
+        } else {
+            kept.addNew(path, reason);
+        }
+        return true;
+    }
+
+    /**
+     * Whether nodes have joined or left the cluster since a corosync.conf was written. A present
+     * one that is missing or damaged names none, and is replaced.
+     */
+    private boolean hasOtherMembers(Optional<byte[]> conf) throws IOException {
+        return RestorationPlan.haveOtherMembers(now.read(CorosyncConf.PATH), conf);
+    }
+
+    /** Whether a path holds locks or the state of an operation in progress. It is left alone. */
+    private static boolean isUnderway(String path) {
+        return path.equals(TreePaths.LOCKS)
+                || path.equals(TRIAL)
+                || path.equals(UndoNote.DIRECTORY)
+                || path.startsWith(SWITCHOVER);
+    }
+
+    /** Whether a restore that is not exact removes a new file. */
+    private static boolean hasOnlySettings(String path) {
+        return ObjectFile.mayHaveObjects(path)
+                || (WatchedFiles.paths().contains(path)
+                        && !BackgroundPaths.isState(path)
+                        && !path.equals(CorosyncConf.PATH)
+                        && !path.equals(CEPH));
+    }
+
+    /** Drops the actions on the firewalls that a new guest or the cluster needs, unless named. */
+    private void keepFirewalls(String named) throws IOException {
+        for (Action action : out.all()) {
+            String path = action.path();
+            Matcher ofGuest = FirewallFile.OF_GUEST.matcher(path);
+            Optional<String> need =
+                    ofGuest.matches() && guests.staysAsNew(Long.parseLong(ofGuest.group(1)))
+                            ? Optional.of(
+                                    "it belongs to guest %s, which is new and stays"
+                                            .formatted(ofGuest.group(1)))
+                            : ClusterPort.obstacle(target, path, action.present(), action.wanted());
+            if (need.isEmpty() || path.equals(named)) {
+                continue;
+            }
+            out.drop(action);
+            if (action.wanted().isPresent()) {
+                kept.addRestorable(path, need.get());
+            } else {
+                kept.addNew(path, need.get());
+            }
+        }
+    }
+}
