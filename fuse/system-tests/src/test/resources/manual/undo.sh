@@ -31,6 +31,7 @@ task admin@pve qmcreate 101 "$(
     new_vm 112 runner 'cipassword: MadeUpOld\n'
     new_vm 113 chat
     new_vm 114 cache
+    new_vm 115 shop
 )"
 
 # Saves of one file within two seconds are one change, so other changes lie between these.
@@ -55,3 +56,6 @@ configure ci@pve 111 2048 8192
 configure ci@pve 112 MadeUpOld MadeUpNew
 configure alice@pve 113 2048 4096
 configure bob@pve 113 'cores: 2' 'cores: 8'
+configure alice@pve 115 'cores: 2' 'cores: 4'
+configure bob@pve 115 2048 512
+task alice@pve firewall 0 "save('firewall/cluster.fw', qq([RULES]\n\nIN DROP\n))"

@@ -264,11 +264,11 @@ class HistoryPagesTest {
         restore(200, "{\"path\":\"a\",\"at\":\"" + then + "\"}");
 
         // then
-        JsonNode changes = client.json("/history?by=jpmxcfs-web").get("changes");
+        JsonNode changes = client.json("/history?path=a&by=jpmxcfs-web").get("changes");
         assertFalse(changes.isEmpty());
         assertEquals("a", changes.at("/0/path").asString());
         assertEquals(4_711, changes.at("/0/by/loginUid").asInt());
-        assertEquals(changes, client.json("/history?by=4711").get("changes"));
+        assertEquals(changes, client.json("/history?path=a&by=4711").get("changes"));
         assertTrue(client.json("/history?by=nobody-like-that").get("changes").isEmpty());
     }
 

@@ -190,6 +190,9 @@ class GoingBackModelTest {
                                 .isPresent())
                 .forEach(action -> files.add(action.path()));
         return namedIn(restore.notes())
+                .or(place ->
+                        restore.notes().stream()
+                                .anyMatch(note -> note.startsWith(place.key + " is left")))
                 .or(place -> files.stream().anyMatch(file -> isInFile(place.key, file)));
     }
 

@@ -116,6 +116,21 @@ class RestorationTest {
     }
 
     @Test
+    void shouldLeaveANewGuestItsHaResourceAndThePermissionsOfUsersWhoStay() throws IOException {
+        String ofNew = "acl:1:/vms/102:ben@pve:PVEVMAdmin:\n";
+        bench.save(NEW, NEW_DISK);
+        bench.save("ha/resources.cfg", "vm: 100\n\tstate started\n\nvm: 102\n\tstate started\n");
+        bench.save(
+                "user.cfg", BEN + "user:eve@pve:1:0::::::\n" + ofNew + ofNew.replace("ben", "eve"));
+
+        restoreAll();
+
+        assertEquals("vm: 102\n\tstate started", bench.text("ha/resources.cfg").strip());
+        assertEquals(BEN + GRANT + ofNew, bench.text("user.cfg"));
+        assertEquals(List.of(), ofAll().files().actions());
+    }
+
+    @Test
     void shouldKeepANewGuestThatRuns() throws IOException {
         bench.save(NEW, "memory: 512\n");
         bench.answerByApi("{\"status\":\"running\"}");
@@ -132,8 +147,9 @@ class RestorationTest {
     }
 
     @Test
-    void shouldLeaveTheFirewallOfAnotherGuestWithTheSameId() throws IOException {
+    void shouldGiveAnotherGuestWithTheSameIdNothingOfTheEarlierOne() throws IOException {
         bench.task("anna@pve", "qmdestroy 100", files -> files.delete(WEB));
+        bench.save("user.cfg", BEN);
         bench.save(WEB, "name: other\n");
         bench.save("firewall/100.fw", RULES);
 
@@ -141,6 +157,7 @@ class RestorationTest {
 
         assertEquals(Set.of(WEB), bench.carryOut(restoration).keySet());
         assertEquals(Set.of("firewall/100.fw"), restoration.files().kept().keySet());
+        assertEquals(BEN, bench.text("user.cfg"));
     }
 
     @Test
@@ -203,7 +220,7 @@ class RestorationTest {
         RestorationPlan plan = bench.restoration(bench.guest(100), start, false).files();
 
         assertEquals(List.of(), plan.actions());
-        assertContains("because user ben@pve has since been removed", plan.notes().toString());
+        assertContains("/vms/100 ben@pve is not restored", plan.notes().toString());
     }
 
     @ParameterizedTest

@@ -5,11 +5,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.Printable;
@@ -236,11 +239,19 @@ final class PastGuests {
             Optional<byte[]> present = now.readIfFile(path);
             List<ObjectChange> since = ObjectFile.changes(path, past, present);
             try {
-                Set<ObjectKey> chosen = restorableParts(guest, since);
+                Set<ObjectKey> chosen = withoutOrphans(since, guest::owns);
                 out.addVersion(
                         path,
                         FileReversal.withObjectsOf(
                                 path, present, past, it -> chosen.contains(it.key())));
+                since.stream()
+                        .map(ObjectChange::key)
+                        .filter(key -> guest.owns(key) && !chosen.contains(key))
+                        .forEach(key ->
+                                out.note(
+                                        Printable.line(
+                                                key
+                                                        + " is not restored, because its owner has since been removed")));
             } catch (ConflictException unreadable) {
                 out.note(
                         "%s, so the guest's entries in it are not restored"
@@ -249,24 +260,69 @@ final class PastGuests {
         }
     }
 
-    /** Without the permissions of those who are gone: the next user of that name would get them. */
-    private Set<ObjectKey> restorableParts(Subject.OfGuest guest, List<ObjectChange> since) {
-        Set<ObjectKey> parts = new HashSet<>();
-        for (ObjectChange part : since.stream().filter(it -> guest.owns(it.key())).toList()) {
-            since.stream()
-                    .filter(other -> other.effect() == ObjectChange.Effect.REMOVED)
-                    .map(ObjectChange::key)
-                    .filter(owner -> DependentObjects.belongsTo(owner, part))
-                    .findFirst()
-                    .ifPresentOrElse(
-                            gone ->
-                                    out.note(
-                                            Printable.line(
-                                                    "%s is not restored, because %s has since been removed"
-                                                            .formatted(part.key(), gone))),
-                            () -> parts.add(part.key()));
+    /** Lets the new guests that stay keep their HA resources and permissions, in unnamed files. */
+    void keepOtherParts(String named) throws IOException {
+        for (Action action : out.all()) {
+            String path = action.path();
+            if (path.equals(named) || !Subject.OfGuest.SHARED_FILES.contains(path)) {
+                continue;
+            }
+            List<ObjectChange> planned =
+                    ObjectFile.changes(path, action.present(), action.wanted());
+            Set<ObjectKey> owned = new HashSet<>();
+            for (ObjectChange edit : planned) {
+                OptionalLong id = edit.key().guest();
+                if (id.isPresent() && staysAsNew(id.getAsLong())) {
+                    owned.add(edit.key());
+                }
+            }
+            keep(action, withoutOrphans(planned, owned::contains));
         }
-        return parts;
+    }
+
+    private void keep(Action action, Set<ObjectKey> objects) throws IOException {
+        if (objects.isEmpty()) {
+            return;
+        }
+        try {
+            Optional<byte[]> content =
+                    FileReversal.withObjectsOf(
+                            action.path(),
+                            action.wanted(),
+                            action.present(),
+                            it -> objects.contains(it.key()));
+            out.drop(action);
+            if (!ObjectFile.changes(action.path(), action.present(), content).isEmpty()) {
+                out.addVersion(action.path(), content);
+            }
+            objects.forEach(key ->
+                    out.note(
+                            Printable.line(
+                                    key
+                                            + " is left as it is, because its guest is new and stays")));
+        } catch (ConflictException inseparable) {
+            // The preview shows what the whole earlier file does to them.
+        }
+    }
+
+    /**
+     * Some of the changed objects, without the permissions of the users, tokens and groups that the
+     * same changes remove: the next one of that name would get them.
+     */
+    private static Set<ObjectKey> withoutOrphans(
+            List<ObjectChange> changes, Predicate<ObjectKey> isWanted) {
+        List<ObjectKey> removed =
+                changes.stream()
+                        .filter(change -> change.effect() == ObjectChange.Effect.REMOVED)
+                        .map(ObjectChange::key)
+                        .toList();
+        return changes.stream()
+                .filter(change -> isWanted.test(change.key()))
+                .filter(change ->
+                        removed.stream()
+                                .noneMatch(owner -> DependentObjects.belongsTo(owner, change)))
+                .map(ObjectChange::key)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /** Whether a guest stays that did not have its id then. Nothing of the past is for it. */

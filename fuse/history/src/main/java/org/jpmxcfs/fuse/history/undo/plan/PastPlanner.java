@@ -89,6 +89,7 @@ final class PastPlanner {
         if (subject instanceof Subject.OfGuest guest) {
             guests.restoreOtherParts(guest);
         }
+        guests.keepOtherParts(subject.path());
         keepFirewalls(subject.path());
         return out.planKeeping(kept.reasons());
     }
