@@ -296,6 +296,14 @@ public final class RestoreCommand extends PrintingCommand {
                                                             : "before the gap")
                                             : "differs only in parts that this restore keeps"));
         } else if (!isDry) {
+            planned.restoration()
+                    .rehearse((action, obstacle) ->
+                            obstacle.ifPresent(why ->
+                                    err.println(
+                                            "Cannot be restored: %s: %s"
+                                                    .formatted(
+                                                            Printable.path(action.path()), why))));
+            err.flush();
             yes.ask("Restore it?");
         }
         List<Step> steps = carryOut(planned.restoration(), treePath, people);

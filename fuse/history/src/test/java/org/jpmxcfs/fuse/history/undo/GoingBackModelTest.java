@@ -101,7 +101,12 @@ class GoingBackModelTest {
                     undo.files(),
                     namedBy(undo, bench),
                     "undo" + story + undo.skipped());
-            compare(then, present, restore, namedBy(restore), "restore" + story + restore.kept());
+            compare(
+                    then,
+                    present,
+                    restore,
+                    namedBy(restore),
+                    "restore" + story + restore.kept() + refusalsOf(restore));
         }
     }
 
@@ -194,6 +199,10 @@ class GoingBackModelTest {
                         restore.notes().stream()
                                 .anyMatch(note -> note.startsWith(place.key + " is left")))
                 .or(place -> files.stream().anyMatch(file -> isInFile(place.key, file)));
+    }
+
+    private static List<String> refusalsOf(RestorationPlan plan) {
+        return plan.actions().stream().flatMap(action -> action.refusal().stream()).toList();
     }
 
     private static boolean isInFile(ObjectKey key, String file) {
