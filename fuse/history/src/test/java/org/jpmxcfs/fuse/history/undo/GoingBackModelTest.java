@@ -185,13 +185,13 @@ class GoingBackModelTest {
                         .anyMatch(place.setting::equals);
     }
 
-    /** All that a kept file has, and all of a guest whose id another guest has now. */
+    /** All of a file that is kept or refused. If only a disk is refused, a note names that. */
     private static Predicate<Place> namedBy(RestorationPlan restore) {
         Set<String> files = new HashSet<>(restore.kept().keySet());
         restore.actions().stream()
                 .filter(action ->
                         action.refusal()
-                                .filter(why -> why.contains("locked") || why.contains("guest"))
+                                .filter(why -> !why.startsWith("a disk or snapshot"))
                                 .isPresent())
                 .forEach(action -> files.add(action.path()));
         return namedIn(restore.notes())
