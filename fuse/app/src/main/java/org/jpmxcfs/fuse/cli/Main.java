@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.cli.options.Keyboard;
 import org.jpmxcfs.fuse.cli.text.ErrorLines;
 import org.jpmxcfs.fuse.cli.text.LineWriter;
 import org.jpmxcfs.fuse.historyprocess.HistoryProcess;
+import org.jpmxcfs.fuse.past.ZoneCheck;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine;
@@ -79,6 +80,8 @@ public final class Main implements CommandHost.Program {
             String[] words = Arrays.copyOfRange(args, 1, args.length);
             return commandLine(out, err, words).setExecutionStrategy(parsed -> 0).execute(words);
         }
+        ZoneCheck.warning().ifPresent(warning -> err.println("jpmxcfs: " + warning));
+        err.flush();
         String[] words = withoutHelpCommand(args);
         return commandLine(out, err, words).execute(words);
     }

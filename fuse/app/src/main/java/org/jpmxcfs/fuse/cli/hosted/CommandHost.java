@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.historyprocess.NodeView;
+import org.jpmxcfs.fuse.past.ZoneCheck;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FailureText;
@@ -74,7 +75,10 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
                 program,
                 node,
                 TIME_LIMIT,
-                () -> System.getenv("TZ") == null && zone().equals(zoneAtStart));
+                () ->
+                        System.getenv("TZ") == null
+                                && zone().equals(zoneAtStart)
+                                && ZoneCheck.warning().isEmpty());
     }
 
     @Override

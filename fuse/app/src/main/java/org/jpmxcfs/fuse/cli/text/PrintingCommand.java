@@ -30,7 +30,6 @@ public abstract class PrintingCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         out = spec.commandLine().getOut();
         err = spec.commandLine().getErr();
-        ZoneCheck.warning().ifPresent(this::note);
         run();
         return exitStatus;
     }

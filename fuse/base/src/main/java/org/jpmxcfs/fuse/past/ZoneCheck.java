@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.cli.text;
+package org.jpmxcfs.fuse.past;
 
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -9,11 +9,11 @@ import java.util.Optional;
  * Compares Java's time zone with that of the C library, which {@code date} and the system log use.
  * Java reads some values of {@code TZ} in another way, and has a table of zones of its own.
  */
-final class ZoneCheck {
+public final class ZoneCheck {
     private ZoneCheck() {}
 
     /** The warning for this process; empty if the zones agree, or the launcher gave no offsets. */
-    static Optional<String> warning() {
+    public static Optional<String> warning() {
         return Optional.ofNullable(System.getProperty("jpmxcfs.offsets"))
                 .flatMap(offsets -> warning(offsets, ZoneId.systemDefault()));
     }
