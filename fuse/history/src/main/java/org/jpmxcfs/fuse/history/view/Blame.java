@@ -158,7 +158,7 @@ public record Blame(
                 index,
                 subject instanceof Subject.OfObjects ? 1 : 0,
                 ObjectKey.PENDING);
-        return all;
+        return List.copyOf(all);
     }
 
     /**
@@ -225,7 +225,7 @@ public record Blame(
                 },
                 subject.path(),
                 index);
-        return all;
+        return List.copyOf(all);
     }
 
     private static boolean isDropped(
