@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -96,6 +97,42 @@ class UndoCommandIT {
         assertTrue(Files.exists(users) && Files.exists(jobs));
         undo(created, "--cascade", "--yes").requireSuccess();
         assertFalse(Files.exists(users) || Files.exists(jobs));
+    }
+
+    @Test
+    void shouldUndoSeveralListedChangesAndAllSinceAChangeAlsoOfOneGuest() throws IOException {
+        Path first = Files.writeString(daemon.mount("first.txt"), "a\n");
+        String firstId = firstRow(undo("first.txt")).group(2);
+        Path second = Files.writeString(daemon.mount("second.txt"), "a\n");
+        String secondId = firstRow(undo("second.txt")).group(2);
+        Path guest = Files.writeString(guests.resolve("9002.conf"), "name: mail\n");
+        Path third = Files.writeString(daemon.mount("third.txt"), "a\n");
+
+        undo("9002", "--since=" + firstId, "--yes").requireSuccess();
+        assertEquals(List.of(first, second, third), existing(first, second, guest, third));
+        undo(firstId, secondId, "--yes").requireSuccess();
+        assertEquals(List.of(third), existing(first, second, guest, third));
+        undo("--since=" + firstId, "--yes").requireSuccess();
+        assertEquals(List.of(first), existing(first, second, guest, third));
+    }
+
+    private static List<Path> existing(Path... files) {
+        return Stream.of(files).filter(Files::exists).toList();
+    }
+
+    @Test
+    void shouldUndoNothingForSeveralIdsOfGuestsOrAnUnknownName() throws IOException {
+        Path guest = Files.writeString(guests.resolve("9003.conf"), "name: dns\n");
+        String id = firstRow(undo("dns")).group(2);
+
+        CommandRun ofGuests = undo("9003", id, "--yes");
+        CommandRun ofNothing = undo("nosuch", "--since=-1h", "--yes");
+
+        assertTrue(ofGuests.err().contains("9003 is the id of vm 9003"), ofGuests::toString);
+        assertTrue(ofNothing.err().contains("is not a change, guest or file"), ofNothing::toString);
+        assertEquals(2, undo(id, id, "--since=-1h", "--yes").status());
+        assertEquals(2, undo("--by=root", "--yes").status());
+        assertTrue(Files.exists(guest));
     }
 
     private CommandRun undo(String... arguments) {

@@ -101,8 +101,11 @@ final class SelectedChanges {
                             ? context.view().unabridged(change.head().number()).orElseThrow()
                             : expander.expand(change));
         }
-        changes.removeIf(
-                change -> isRoutine(change) || (selection.isOfPeriod() && onlyApplies(change)));
+        if (selection.isOfPeriod()) {
+            changes.replaceAll(change -> change.narrowed(SelectedChanges::unlessNewDirectory));
+            changes.removeIf(SelectedChanges::onlyApplies);
+        }
+        changes.removeIf(SelectedChanges::isRoutine);
         for (ChangeHead other : listed.values()) {
             notes.add(
                     "change %s is not selected, because it is of another user, guest or path"
@@ -128,6 +131,13 @@ final class SelectedChanges {
                 && change.head().undo().isEmpty()
                 && change.head().takeover().isEmpty()
                 && change.files().stream().anyMatch(ChangedFile::isOfGuest);
+    }
+
+    /** Proxmox expects its directories, such as the empty ones of a node that has joined. */
+    private static Optional<ChangedFile> unlessNewDirectory(ChangedFile file) {
+        return file.isDirectory() && file.pathBefore().isEmpty()
+                ? Optional.empty()
+                : Optional.of(file);
     }
 
     /**

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.undo;
 
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,6 +130,17 @@ class RestorationTest {
         assertEquals("vm: 102\n\tstate started", bench.text("ha/resources.cfg").strip());
         assertEquals(BEN + GRANT + ofNew, bench.text("user.cfg"));
         assertEquals(List.of(), ofAll().files().actions());
+    }
+
+    @Test
+    void shouldFailIfTheNamedGuestItselfMustStay() throws IOException {
+        bench.save(NEW, NEW_DISK);
+        Subject guest = bench.guest(102);
+
+        UserException refusal =
+                assertThrows(UserException.class, () -> bench.restoration(guest, start, false));
+
+        assertContains("vm 102 is new, and has disks; 'qm destroy 102'", refusal.getMessage());
     }
 
     @Test

@@ -147,6 +147,14 @@ class UndoSinceTest {
     }
 
     @Test
+    void shouldKeepTheDirectoriesOfANodeThatHasJoined() throws IOException {
+        bench.byHand(files -> files.makeDirectoriesAbove("nodes/c/qemu-server/x"));
+        bench.save(DB, "memory: 1024\n");
+
+        assertEquals(List.of(DB), bench.undoAllAfter(start).written());
+    }
+
+    @Test
     void shouldBringADeletedUserBackWithThePasswordAndSaySo() throws IOException {
         deleteBen();
 

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.WatchedFiles;
@@ -86,6 +87,9 @@ final class PastPlanner {
     RestorationPlan plan(Subject subject) throws IOException {
         addPath(subject.path());
         guests.finish();
+        if (kept.reasons().containsKey(subject.path())) {
+            throw new UserException("nothing was restored: " + kept.reasons().get(subject.path()));
+        }
         if (subject instanceof Subject.OfGuest guest) {
             guests.restoreOtherParts(guest);
         }
