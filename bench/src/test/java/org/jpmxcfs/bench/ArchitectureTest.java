@@ -310,6 +310,7 @@ class ArchitectureTest {
                         "HistoryEndpoints",
                         "HistoryServices",
                         "RestoreCommand",
+                        "StatusEndpoints",
                         "TreeEndpoints"),
                 usersOf(calls(HistoryReader.class, "readPast|readSteps"), "fuse.history.service"),
                 "add the question to HistoryReader");

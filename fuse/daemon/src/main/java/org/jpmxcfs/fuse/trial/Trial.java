@@ -53,11 +53,11 @@ public record Trial(
                     restoredByAuthor == null ? Map.of() : new TreeMap<>(restoredByAuthor);
         }
 
-        static Outcome of(long endMillis, List<ChangedFile> files) {
+        static Outcome of(long endMillis, List<TrialChange> files) {
             List<String> restored = new ArrayList<>();
             List<String> kept = new ArrayList<>();
             Map<String, List<String>> byAuthor = new TreeMap<>();
-            for (ChangedFile file : files) {
+            for (TrialChange file : files) {
                 if (!file.reverted()) {
                     kept.add(file.path() + ": " + file.reason());
                     continue;

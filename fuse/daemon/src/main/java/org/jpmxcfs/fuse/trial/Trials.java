@@ -386,7 +386,7 @@ public final class Trials {
      * What the end of the pending trial would do now, also to the changed files that it does not
      * cover. Empty if no trial is pending.
      */
-    public List<ChangedFile> preview(OpenPast past) throws IOException {
+    public List<TrialChange> preview(OpenPast past) throws IOException {
         Optional<Found> found = records.find().filter(last -> last.stage() == Stage.PENDING);
         if (found.isEmpty()) {
             return List.of();
@@ -395,23 +395,23 @@ public final class Trials {
         SavedFiles saved = records.saved(trial);
         List<String> changed = changed(trial, saved);
         TrialEdits edits = TrialEdits.in(past.history(ProgressListener.NONE), Stage.PENDING);
-        List<ChangedFile> all =
+        List<TrialChange> all =
                 covered(changed, saved, edits, statesAmong(changed, trial, edits, past));
         MemberChanges members = memberChanges(saved);
         for (String path : edits.paths()) {
             Optional<String> reason = whyUncovered(path, trial);
             if (reason.isPresent() && !members.covers(path) && isLasting(path, edits)) {
-                all.add(ChangedFile.of(Names.toText(path), edits.authorsOf(path), reason));
+                all.add(TrialChange.of(Names.toText(path), edits.authorsOf(path), reason));
             }
         }
         return all;
     }
 
     /** Every changed file is reverted, whoever has edited it, except state and membership. */
-    private List<ChangedFile> covered(
+    private List<TrialChange> covered(
             List<String> changed, SavedFiles saved, TrialEdits edits, Set<String> states)
             throws IOException {
-        List<ChangedFile> all = new ArrayList<>();
+        List<TrialChange> all = new ArrayList<>();
         for (String path : changed) {
             Optional<String> reason = Optional.empty();
             if (path.equals(CorosyncConf.PATH) && !saved.contains(path)) {
@@ -421,11 +421,11 @@ public final class Trials {
             } else if (edits.isAdopted(path)) {
                 reason = Optional.of("a node has joined, and its guests need this file");
             }
-            all.add(ChangedFile.of(Names.toText(path), edits.authorsOf(path), reason));
+            all.add(TrialChange.of(Names.toText(path), edits.authorsOf(path), reason));
         }
         for (String name : memberChanges(saved).names()) {
             Optional<String> reason = Optional.of("the member has joined, left or been renamed");
-            all.add(ChangedFile.of("nodes/" + name, List.of(), reason));
+            all.add(TrialChange.of("nodes/" + name, List.of(), reason));
         }
         return all;
     }

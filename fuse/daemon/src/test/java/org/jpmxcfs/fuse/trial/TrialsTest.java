@@ -169,7 +169,7 @@ class TrialsTest {
         write(SERVICE, "nodes/a/lrm_status", "idle");
 
         // when
-        List<ChangedFile> preview;
+        List<TrialChange> preview;
         try (OpenPast past = OpenPast.upTo(node.data(), node.lastIndex())) {
             preview = trials.preview(past);
         }
@@ -185,7 +185,7 @@ class TrialsTest {
         assertEquals(List.of("firewall/cluster.fw"), trials.cancel().outcome().restored());
     }
 
-    private static String describe(ChangedFile file) {
+    private static String describe(TrialChange file) {
         String end = file.reverted() ? "reverted" : file.reason();
         return file.path() + " " + file.changedBy() + " " + end;
     }

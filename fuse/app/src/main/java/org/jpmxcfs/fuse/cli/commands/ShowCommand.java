@@ -102,9 +102,7 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
         if (!(subject instanceof Subject.OfGuest of)) {
             return Optional.empty();
         }
-        return history.view()
-                .guests()
-                .otherParts(of.guest(), index, index)
+        return history.otherPartsOf(of, index)
                 .map(parts ->
                         "this is the guest's configuration without its %s; 'jpmxcfs blame %d --at=%d' shows all"
                                 .formatted(parts, of.guest().path().id(), index));

@@ -23,8 +23,8 @@ import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.fuse.trial.ChangedFile;
 import org.jpmxcfs.fuse.trial.Trial;
+import org.jpmxcfs.fuse.trial.TrialChange;
 import org.jpmxcfs.fuse.trial.TrialFiles;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.util.FailureText;
@@ -175,7 +175,7 @@ public final class TryCommand extends PrintingCommand {
         }
     }
 
-    private Optional<List<ChangedFile>> preview(LiveMount mount, Trials trials) {
+    private Optional<List<TrialChange>> preview(LiveMount mount, Trials trials) {
         try (OpenPast past = OpenPast.of(mount.data())) {
             return Optional.of(trials.preview(past));
         } catch (IOException e) {
@@ -184,7 +184,7 @@ public final class TryCommand extends PrintingCommand {
         }
     }
 
-    private void showPending(NodeStatus.Trial pending, Optional<List<ChangedFile>> preview) {
+    private void showPending(NodeStatus.Trial pending, Optional<List<TrialChange>> preview) {
         if (json.isWanted()) {
             ObjectNode shown = StatusJson.tree(pending);
             preview.ifPresent(files ->
@@ -205,9 +205,9 @@ public final class TryCommand extends PrintingCommand {
         }
     }
 
-    private void printFiles(List<ChangedFile> files) {
+    private void printFiles(List<TrialChange> files) {
         TextTable table = new TextTable("FILE", "CHANGED BY", "AT THE END");
-        for (ChangedFile file : files) {
+        for (TrialChange file : files) {
             table.add(
                     List.of(
                             Printable.line(file.path()),

@@ -15,7 +15,7 @@ import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.fuse.trial.ChangedFile;
+import org.jpmxcfs.fuse.trial.TrialChange;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
@@ -43,7 +43,7 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
     private void addChangedFiles(ObjectNode trial) {
         try {
             Trials trials = context.trials(Author.UNKNOWN);
-            List<ChangedFile> files = context.read(history -> history.readPast(trials::preview));
+            List<TrialChange> files = context.read(history -> history.readPast(trials::preview));
             trial.putArray("files").addAll(files.stream().map(StatusJson::tree).toList());
         } catch (IOException unreadable) {
             // The status must answer without the history, and 'changed' has the paths.

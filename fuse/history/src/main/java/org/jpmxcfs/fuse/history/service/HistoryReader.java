@@ -265,6 +265,11 @@ public final class HistoryReader implements AutoCloseable {
                 .and(line -> others.stream().noneMatch(other -> other.existsAt(line.index())));
     }
 
+    /** In words, the parts that a guest had beside its configuration; empty if it had none. */
+    public Optional<String> otherPartsOf(Subject.OfGuest subject, long index) throws IOException {
+        return view().guests().otherParts(subject.guest(), index, index);
+    }
+
     /** Whether a subject is a guest, or a path that has changed or is older than the history. */
     public boolean knows(Subject subject) throws IOException {
         String path = subject.path();

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param changedBy its authors since the trial began, for people; empty if they are unknown
  * @param reason why it is not reverted; empty if it is
  */
-public record ChangedFile(String path, List<String> changedBy, boolean reverted, String reason) {
-    static ChangedFile of(String path, List<String> changedBy, Optional<String> reasonToKeep) {
-        return new ChangedFile(path, changedBy, reasonToKeep.isEmpty(), reasonToKeep.orElse(""));
+public record TrialChange(String path, List<String> changedBy, boolean reverted, String reason) {
+    static TrialChange of(String path, List<String> changedBy, Optional<String> reasonToKeep) {
+        return new TrialChange(path, changedBy, reasonToKeep.isEmpty(), reasonToKeep.orElse(""));
     }
 }
