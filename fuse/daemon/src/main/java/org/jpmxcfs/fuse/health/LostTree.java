@@ -24,7 +24,6 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 public final class LostTree {
     private static final String USER_FILE = "user.cfg";
     private static final Predicate<String> USERS = USER_FILE::equals;
-    private static final Predicate<String> GUESTS = path -> GuestPath.parse(path) != null;
 
     private LostTree() {}
 
@@ -38,18 +37,24 @@ public final class LostTree {
      */
     public static Optional<String> warning(Tree present, OpenPast past) throws IOException {
         LiveHistory history = past.history(ProgressListener.NONE);
-        Optional<PathChange> ofGuests = lastTransferOf(GUESTS, history);
-        if (ofGuests.isPresent() && !isChangedAfter(ofGuests.get().index(), GUESTS, history)) {
+        Optional<PathChange> ofGuests = lastTransferOf(LostTree::isGuest, history);
+        if (ofGuests.isPresent()
+                && !isChangedAfter(ofGuests.get().index(), LostTree::isGuest, history)) {
             Optional<String> warning = warningOf(ofGuests.get().index(), present, past);
             if (warning.isPresent()) {
                 return warning;
             }
         }
         Optional<PathChange> ofUsers =
-                lastTransferOf(USERS, history).filter(transfer -> !changes(transfer, GUESTS));
+                lastTransferOf(USERS, history)
+                        .filter(transfer -> !changes(transfer, LostTree::isGuest));
         return ofUsers.isPresent() && !isChangedAfter(ofUsers.get().index(), USERS, history)
                 ? warningOf(ofUsers.get().index(), present, past)
                 : Optional.empty();
+    }
+
+    private static boolean isGuest(String path) {
+        return GuestPath.parse(path) != null;
     }
 
     private static Optional<PathChange> lastTransferOf(Predicate<String> kind, LiveHistory history)
