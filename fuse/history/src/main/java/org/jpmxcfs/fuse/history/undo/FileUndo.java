@@ -157,7 +157,12 @@ record FileUndo(
         put(path, present, reversal);
         Optional<String> closed =
                 ClusterPort.obstacle(context.target(), path, present, draft.content(path));
-        if (closed.isPresent() && !named.equals(Optional.of(path))) {
+        // Whoever has gone back can go forward again, to the firewall that the cluster just had.
+        if (closed.isPresent()
+                && !named.equals(Optional.of(path))
+                && !(change.head().undo().isPresent()
+                        && ClusterPort.onlySwitchesOn(
+                                context.target(), path, present, draft.content(path)))) {
             throw new RefusedException(
                     closed.get(),
                     context.options().commandFor(change.head(), Optional.of(path))

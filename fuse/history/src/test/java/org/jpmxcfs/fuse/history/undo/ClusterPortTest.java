@@ -1,13 +1,16 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.undo.plan.ClusterPort;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.Names;
@@ -130,6 +133,40 @@ final class ClusterPortTest {
         bench.undo(bench.save(PATH, firewall("on 22 3389 5410")));
 
         assertEquals(firewall("on 22"), bench.text(PATH));
+    }
+
+    @Test
+    void shouldSwitchABlockingFirewallOnOnlyToReverseAnUndoAndSaySo() throws IOException {
+        makeCluster("10.0.0.1 10.0.0.2");
+        long undone = bench.undo(bench.save(PATH, firewall("on 22")));
+
+        UndoReport forward = bench.carryOut(bench.plan(undo -> undo.of(undone)));
+
+        assertEquals(firewall("on 22"), bench.text(PATH));
+        assertContains("would no longer open TCP port 6000", forward.notes().toString());
+        assertContains("port 6000", bench.refusal(bench.save(PATH, firewall("off 22"))));
+    }
+
+    @Test
+    void shouldNotReverseAnUndoThatHasBroughtThePortsRuleBack() throws IOException {
+        makeCluster("10.0.0.1 10.0.0.2");
+        bench.save(PATH, firewall("off 6000"));
+        long undone = bench.undo(bench.save(PATH, firewall("on")));
+
+        assertContains("port 6000", bench.refusal(undone));
+    }
+
+    @Test
+    void shouldKeepTheRuleInARestoreOfTheTreeAndNameTheWayToRemoveIt() throws IOException {
+        makeCluster("10.0.0.1 10.0.0.2");
+        long before = bench.save(PATH, firewall("on 22"));
+        bench.save(PATH, firewall("on 22 6000"));
+
+        RestorationPlan whole = bench.restoration("", before, false);
+
+        assertEquals(List.of(), whole.actions());
+        assertContains("'jpmxcfs restore " + PATH, whole.kept().get(PATH));
+        assertEquals(1, bench.restoration(PATH, before, false).actions().size());
     }
 
     @Test

@@ -86,6 +86,10 @@ final class ActionPlanner {
         if (movesGuests) {
             joinGuests();
         }
+        for (Action action : all()) {
+            ClusterPort.obstacle(target, action.path(), action.present(), action.wanted())
+                    .ifPresent(notes::add);
+        }
         return new RestorationPlan(target, all(), direct, kept, notes);
     }
 

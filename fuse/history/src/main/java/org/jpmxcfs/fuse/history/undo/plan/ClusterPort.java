@@ -59,6 +59,23 @@ public final class ClusterPort {
         return Optional.empty();
     }
 
+    /** Whether a planned content switches the firewall on, and keeps all rules for the port. */
+    public static boolean onlySwitchesOn(
+            RestorationTarget target,
+            String path,
+            Optional<byte[]> present,
+            Optional<byte[]> planned)
+            throws IOException {
+        MemberFirewall before = MemberFirewall.of(text(present), "");
+        MemberFirewall after = MemberFirewall.of(text(planned), "");
+        return path.equals(FirewallFile.OF_CLUSTER)
+                && !before.isOn()
+                && after.isOn()
+                && raftCluster(target.files()).stream()
+                        .flatMap(conf -> conf.members().stream())
+                        .noneMatch(member -> after.lacksRuleOf(before, member.port()));
+    }
+
     /**
      * Judges by the connections between the members. Where these tell nothing, the rules that name
      * the port are protected: for a host name, for members that will join, and for the day on which
