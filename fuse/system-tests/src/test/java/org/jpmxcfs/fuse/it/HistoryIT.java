@@ -115,10 +115,12 @@ class HistoryIT {
         // then
         assertEquals(
                 """
-                keep     rules/new.fw
+                keep     rules/new.fw: it is new, and may hold more than settings; \
+                'jpmxcfs restore rules/new.fw --at=%d --exact' removes it
                 replace  rules/100.fw  7 -> 1 bytes
                 create   rules/cluster.fw  1 bytes
-                """,
+                """
+                        .formatted(then),
                 restored.out());
         assertEquals("a", Files.readString(firewall.resolve("cluster.fw")));
         assertEquals("b", Files.readString(firewall.resolve("100.fw")));
