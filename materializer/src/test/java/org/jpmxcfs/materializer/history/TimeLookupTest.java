@@ -120,7 +120,7 @@ class TimeLookupTest {
         for (int term = 1; term <= 2; term++) {
             Mutation change = new Mutation.Delete(Location.of("none"));
             journal.append(new Entry(2 * term - 1, term, term, 0, 0, new Mutation.TermOpened()));
-            journal.append(new Entry(2 * term, term, 1, 0, 2 * term * hour, change));
+            journal.append(new Entry(2L * term, term, 1, 0, 2L * term * hour, change));
         }
         EntrySource entries = journal.snapshot(4);
         HistoryIndex index = HistoryIndex.open(HistoryIndex.in(dir), journal.id(), entries, 0);
