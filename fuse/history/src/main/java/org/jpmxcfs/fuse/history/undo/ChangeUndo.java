@@ -41,7 +41,11 @@ final class ChangeUndo {
     /** Begins the reason of a refusal that holds only if Proxmox made the change. */
     static final String DOUBT = "it is unknown whether Proxmox made the change; if so, ";
 
-    /** What all changes of one undo are planned with. */
+    /**
+     * What all changes of one undo are planned with.
+     *
+     * @param selected the numbers of the changes of a selection
+     */
     record Context(
             HistoryView view,
             OpenPast past,
@@ -50,15 +54,30 @@ final class ChangeUndo {
             StateFiles states,
             RestorationTarget target,
             UndoOptions options,
-            Optional<ChangeFilter> selection) {
+            Optional<ChangeFilter> selection,
+            Set<Long> selected) {
         Context with(UndoOptions other) {
-            return new Context(view, past, versions, names, states, target, other, selection);
+            return new Context(
+                    view, past, versions, names, states, target, other, selection, selected);
         }
 
         /** The same for the undo of all changes that a filter selects. */
         Context selecting(ChangeFilter filter) {
             return new Context(
-                    view, past, versions, names, states, target, options, Optional.of(filter));
+                    view,
+                    past,
+                    versions,
+                    names,
+                    states,
+                    target,
+                    options,
+                    Optional.of(filter),
+                    selected);
+        }
+
+        Context withSelected(Set<Long> numbers) {
+            return new Context(
+                    view, past, versions, names, states, target, options, selection, numbers);
         }
 
         /** Prepares for the undo of some changes. */

@@ -281,10 +281,12 @@ record FileUndo(
 
     /**
      * Whether the only later change is an undo of several changes, among them this one. That wrote
-     * the file once, so the value that this change had replaced never came back.
+     * the file once, so the value that this change had replaced never came back. An undo that is
+     * selected itself was skipped, and the draft may lack a part of what it wrote.
      */
     private boolean isUndoneWithOthers(List<ChangeHead> since) {
         return since.size() == 1
+                && !context.selected().contains(since.get(0).number())
                 && since.get(0)
                         .undo()
                         .filter(range ->

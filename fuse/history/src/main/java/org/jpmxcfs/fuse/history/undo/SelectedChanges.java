@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -58,9 +59,14 @@ final class SelectedChanges {
     private final Set<String> unchanged = new HashSet<>(); // see fileOf
 
     SelectedChanges(ChangeUndo.Context context, UndoSelection selection) throws IOException {
-        this.context = context;
         this.selection = selection;
-        select();
+        select(context.view());
+        this.context =
+                context.withSelected(
+                        changes.stream().map(it -> it.head().number()).collect(Collectors.toSet()));
+        if (selection.isOfUser()) {
+            withoutUser().ifPresent(notes::add);
+        }
         notes.addAll(removeStates(changes));
         context.load(changes);
         if (selection.subject() instanceof Subject.OfGuest guest) {
@@ -83,22 +89,21 @@ final class SelectedChanges {
         return new ChangeUndo(context, change, selection.namedPath(), false);
     }
 
-    private void select() throws IOException {
+    private void select(HistoryView view) throws IOException {
         Map<Long, ChangeHead> listed = new TreeMap<>();
         for (long entry : selection.numbers()) {
-            ChangeHead head = context.view().change(entry).orElseThrow().head();
+            ChangeHead head = view.change(entry).orElseThrow().head();
             listed.put(head.number(), head);
         }
         ChangeQuery query = ChangeQuery.includingQuiet(selection.subject(), selection.filter());
         List<Change> found = new ArrayList<>();
-        context.view()
-                .forEach(query, change -> !isWanted(change.head(), listed) || found.add(change));
-        HistoryView.Expander expander = context.view().expander(query);
+        view.forEach(query, change -> !isWanted(change.head(), listed) || found.add(change));
+        HistoryView.Expander expander = view.expander(query);
         for (Change change : found) {
             listed.remove(change.head().number());
             changes.add(
                     isTaskOfGuest(change)
-                            ? context.view().unabridged(change.head().number()).orElseThrow()
+                            ? view.unabridged(change.head().number()).orElseThrow()
                             : expander.expand(change));
         }
         if (selection.isOfPeriod()) {
@@ -110,9 +115,6 @@ final class SelectedChanges {
             notes.add(
                     "change %s is not selected, because it is of another user, guest or path"
                             .formatted(other.label()));
-        }
-        if (selection.isOfUser()) {
-            withoutUser().ifPresent(notes::add);
         }
     }
 

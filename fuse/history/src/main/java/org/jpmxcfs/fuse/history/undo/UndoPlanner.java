@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.undo;
 import java.io.IOException;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -48,7 +49,8 @@ public final class UndoPlanner {
                         StateFiles.in(past),
                         target,
                         options,
-                        Optional.empty());
+                        Optional.empty(),
+                        Set.of());
     }
 
     /**

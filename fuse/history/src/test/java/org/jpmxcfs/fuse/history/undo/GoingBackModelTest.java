@@ -32,6 +32,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,13 +87,17 @@ class GoingBackModelTest {
             moments.add(bench.lastIndex());
         }
         Map<String, String> present = bench.tree();
+        // An undo takes a change back as a whole, and two quick edits by hand may be one change.
+        List<Long> ends = bench.changes().stream().map(change -> change.head().number()).toList();
         for (int i = 0; i < MOMENTS; i++) {
-            long moment = pick(moments);
+            long moment = pick(ends);
             UndoSelection since = UndoSelection.of(ChangeFilter.after(moment, any -> true));
             UndoPlan undo =
                     bench.plan(planner -> planner.ofAll(since, SelectionPlan.Retry.NONE).plan());
             RestorationPlan restore = bench.restoration("", moment, false);
-            Map<Place, String> then = settingsIn(bench.treeAt(moment));
+            Map<String, String> filesThen = bench.treeAt(moment);
+            filesThen.keySet().removeIf(BackgroundPaths::isOfServices); // the note of an undo
+            Map<Place, String> then = settingsIn(filesThen);
             String story = " to %d after%n%s%n".formatted(moment, bench.story());
 
             compare(
@@ -117,7 +122,7 @@ class GoingBackModelTest {
         switch (random.nextInt(10)) {
             case 0 -> bench.undoAllAfter(earlier);
             case 1 -> bench.carryOut(bench.restoration(Subject.OfPath.EVERYTHING, earlier, false));
-            case 2, 3 -> bench.byHand(files -> files.delete(file.getKey()));
+            case 2, 3 -> bench.task("anna@pve", "remove", files -> files.delete(file.getKey()));
             case 4, 5 -> bench.edit(file.getKey(), text);
             default -> bench.save(pick(List.of("anna@pve", "ci@pve!tf")), file.getKey(), text);
         }

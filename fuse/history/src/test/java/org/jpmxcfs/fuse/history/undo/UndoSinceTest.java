@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.undo;
 
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,6 +82,20 @@ class UndoSinceTest {
         bench.undoAllAfter(start);
 
         assertEquals(before, bench.tree());
+    }
+
+    @Test
+    void shouldNameAChangeThatASkippedRestoreKeepsFromBeingUndone() throws IOException {
+        bench.save(NEW, "scsi0: nas:102/vm-102-disk-0.raw,size=8G\n");
+        long moment = bench.save(DB, "memory: 1024\n");
+        bench.save(DB, "memory: 2048\n");
+        long edit = bench.save(DB, "memory: 4096\n");
+        bench.save(NEW, "cores: 2\n" + bench.text(NEW));
+        bench.carryOut(bench.restoration(Subject.OfPath.EVERYTHING, moment, false));
+
+        UndoReport report = bench.undoAllAfter(start);
+
+        assertTrue(report.skipped().stream().anyMatch(it -> it.number() == edit), report::toString);
     }
 
     @Test
