@@ -11,7 +11,6 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.materializer.history.Timeline;
 
 /**
@@ -37,13 +36,8 @@ public record Restoration(RestorationPlan files, UndoRange range) {
     private static Instant timeOf(Timeline timeline, long index) throws IOException {
         try (JournalReader entries =
                 timeline.entriesFrom(Math.max(index, timeline.baseIndex() + 1))) {
-            for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
-                if (entry.timeMillis() > 0) {
-                    return Instant.ofEpochMilli(entry.timeMillis());
-                }
-            }
+            return entries.nextTime().orElseGet(Instant::now);
         }
-        return Instant.now();
     }
 
     /**
