@@ -273,7 +273,14 @@ class AccessTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"../../etc/passwd", "priv/../priv/key", "/etc/passwd", "nodes//x", "."})
+    @ValueSource(
+            strings = {
+                "../../etc/passwd",
+                "priv/../priv/key",
+                "/etc/pve/../passwd",
+                "local/..",
+                "."
+            })
     void shouldRejectInvalidPaths(String path) throws Exception {
         ServedNode.Client client = node.login();
 

@@ -90,6 +90,7 @@ class DescriptionTest {
                     /tree         | /tree?path=nodes&at=3
                     /tree         | /tree?path=priv/key
                     /tree         | /tree?path=nodes&numeric=true
+                    /find         | /find?text=node&limit=2
                     /history      | /history?limit=2
                     /history      | /history?path=nodes/node1/qemu-server/100.conf&since=2
                     /changes      | /changes?limit=3

@@ -66,6 +66,7 @@ class GapAnswersTest {
                         "/blame?guest=100",
                         "/history",
                         "/tree",
+                        "/find?text=100",
                         "/guests",
                         "/guests/moves");
         for (String route : routes) {

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.files;
 
 import java.util.Map;
+import org.jpmxcfs.log.model.TreePaths;
 
 /** The symbolic links at the root to directories of this node. */
 public final class NodeLinks {
@@ -14,5 +15,12 @@ public final class NodeLinks {
                 "qemu-server", own + "/qemu-server",
                 "lxc", own + "/lxc",
                 "openvz", own + "/openvz");
+    }
+
+    /** Where a path from the root leads on the mount of this node, without empty components. */
+    public static String follow(String nodeName, String path) {
+        String normal = TreePaths.normalized(path);
+        String first = normal.split("/", 2)[0];
+        return of(nodeName).getOrDefault(first, first) + normal.substring(first.length());
     }
 }

@@ -44,15 +44,7 @@ public record TreePath(String name, LiveMount mount) {
                         .formatted(text));
     }
 
-    // As on the mount, links at the root lead into this node's directory.
     private static String name(Path root, Path path, String node) {
-        Path relative = root.relativize(path);
-        Path first = relative.getName(0);
-        String target = NodeLinks.of(node).get(first.toString());
-        Path whole =
-                target == null
-                        ? relative
-                        : Path.of(target).resolve(first.relativize(relative)).normalize();
-        return Names.ofText(whole.toString());
+        return Names.ofText(NodeLinks.follow(node, root.relativize(path).toString()));
     }
 }

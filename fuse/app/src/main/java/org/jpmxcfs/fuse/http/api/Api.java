@@ -37,6 +37,7 @@ public final class Api implements Pages, AutoCloseable {
                     Map.entry("/log", (api, request) -> api.status.log(request)),
                     Map.entry("/guests", (api, request) -> api.status.guests(request)),
                     Map.entry("/tree", (api, request) -> api.tree.tree(request)),
+                    Map.entry("/find", (api, request) -> api.find.find(request)),
                     Map.entry("/file", (api, request) -> api.tree.file(request)),
                     Map.entry("/history", (api, request) -> api.history.history(request)),
                     Map.entry("/changes", (api, request) -> api.view.changes(request)),
@@ -56,6 +57,7 @@ public final class Api implements Pages, AutoCloseable {
     private final ApiContext context;
     private final StatusEndpoints status;
     private final TreeEndpoints tree;
+    private final FindEndpoint find;
     private final HistoryEndpoints history;
     private final ViewEndpoints view;
     private final ChangeEndpoints changes;
@@ -85,6 +87,7 @@ public final class Api implements Pages, AutoCloseable {
         feed = new Feed(context, authenticator);
         samples = new PlotSamples(context);
         tree = new TreeEndpoints(context, guestNames);
+        find = new FindEndpoint(context, guestNames);
         history = new HistoryEndpoints(context, feed);
         view = new ViewEndpoints(context);
         changes = new ChangeEndpoints(context);
@@ -147,7 +150,7 @@ public final class Api implements Pages, AutoCloseable {
                     ? ApiJson.answer(sessionJson(admission.caller(), admission.session()))
                     : logout(webRequest);
         }
-        ApiRequest request = new ApiRequest(webRequest, admission.caller());
+        ApiRequest request = new ApiRequest(webRequest, admission.caller(), context::treePath);
         if (webRequest.isReading()) {
             return READING.get(path).answer(this, request);
         }

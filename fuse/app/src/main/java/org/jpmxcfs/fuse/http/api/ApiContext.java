@@ -11,18 +11,21 @@ import java.util.function.Supplier;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.NodeLinks;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.status.ChangeTimes;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.LogLine;
@@ -54,6 +57,28 @@ public record ApiContext(
 
     long appliedIndex() {
         return applied.awaitAfter(0, Duration.ZERO);
+    }
+
+    /**
+     * The path in the tree that a typed path names, as for the commands. A path that is not below
+     * the mount is from the root of the tree, with or without a slash at its beginning.
+     */
+    String treePath(String typed) {
+        String path = TreePaths.normalized(typed);
+        List<String> mounts =
+                typed.startsWith("/")
+                        ? List.of(
+                                status().daemon().mountPoint(),
+                                NodeConfig.Mount.POINT_OF_SYSTEM.toString())
+                        : List.of();
+        int start =
+                mounts.stream()
+                        .map(TreePaths::normalized)
+                        .filter(mount -> !mount.isEmpty() && TreePaths.isWithin(path, mount))
+                        .mapToInt(String::length)
+                        .max()
+                        .orElse(0);
+        return NodeLinks.follow(nodeName, path.substring(start));
     }
 
     /** Asks the history. What is out of its reach is not found. */

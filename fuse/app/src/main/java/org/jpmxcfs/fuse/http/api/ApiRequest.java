@@ -5,6 +5,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.http.WebRequest;
@@ -17,12 +18,16 @@ import org.jpmxcfs.materializer.history.PathChange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An authorized request. Its parameters are validated when they are read. */
-record ApiRequest(WebRequest web, WebUser caller) {
+/**
+ * An authorized request. Its parameters are validated when they are read.
+ *
+ * @param treePath turns a typed path into the path in the tree
+ */
+record ApiRequest(WebRequest web, WebUser caller, UnaryOperator<String> treePath) {
+    static final int PATH_LENGTH_MAX = 4_096;
     static final String WITH_PRIVATE = "withPrivate";
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiRequest.class);
-    private static final int PATH_LENGTH_MAX = 4_096;
     private static final int MOMENT_LENGTH_MAX = 100;
     private static final int PAGE_DEFAULT = 100;
     private static final int PAGE_MAX = 1_000;
@@ -36,8 +41,8 @@ record ApiRequest(WebRequest web, WebUser caller) {
 
     /** Validates a path that is not a parameter. */
     String path(String given) throws Problem {
-        String path = Names.ofText(given);
-        boolean isPath = path.isEmpty() || Location.isNormal(path) && !DOTS.matcher(path).find();
+        String path = Names.ofText(treePath.apply(given));
+        boolean isPath = Location.isNormal(path) && !DOTS.matcher(path).find();
         if (given.length() > PATH_LENGTH_MAX || !isPath) {
             throw Problem.of(
                     400,

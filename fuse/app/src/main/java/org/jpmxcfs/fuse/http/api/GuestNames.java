@@ -65,10 +65,15 @@ final class GuestNames {
 
     /** Adds {@code guestName} to a file of a tree, if its path is that of a guest with a name. */
     ObjectNode addTo(Tree tree, ObjectNode json) {
-        GuestPath path = GuestPath.parse(json.path("path").asString());
-        Guest guest = path == null ? null : tree.guests().get(path.id());
+        Guest guest = guestAt(tree, json.path("path").asString());
         String name = guest == null ? null : of(tree, guest);
         return name == null ? json : json.put("guestName", name);
+    }
+
+    /** The guest whose configuration has this path, or null. */
+    static Guest guestAt(Tree tree, String path) {
+        GuestPath parsed = GuestPath.parse(path);
+        return parsed == null ? null : tree.guests().get(parsed.id());
     }
 
     /** Forgets guests that are gone. The tree is not asked for while there are none. */

@@ -3,13 +3,10 @@ package org.jpmxcfs.fuse.http.api;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
@@ -28,25 +25,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Files and directories, at present or at a past moment. */
 record TreeEndpoints(ApiContext context, GuestNames names) {
     private static final int SEARCH_LENGTH_MAX = 200;
-    private static final int PATH_LENGTH_MAX = 4_096;
-
-    /** A file or directory, and the text by which it is sorted. */
-    private record Found(String path, String key, Attributes entry) {
-        private static final Comparator<Found> ORDER =
-                Comparator.comparing(Found::key).thenComparing(Found::path);
-
-        private static final Pattern NUMBER = Pattern.compile("\\d+");
-
-        /** If it is numeric, numbers in names count by their value: 99.conf is before 100.conf. */
-        static Found of(String path, boolean isNumeric, Attributes entry) {
-            String key =
-                    isNumeric
-                            ? NUMBER.matcher(path)
-                                    .replaceAll(n -> "%20s".formatted(n.group()).replace(' ', '0'))
-                            : path;
-            return new Found(path, key, entry);
-        }
-    }
 
     @FunctionalInterface
     private interface PastAnswer {
@@ -81,13 +59,13 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         }
         String search =
                 request.text("search", SEARCH_LENGTH_MAX).orElse("").toLowerCase(Locale.ROOT);
-        String after = Names.ofText(request.text("after", PATH_LENGTH_MAX).orElse(""));
+        String after = Names.ofText(request.text("after", ApiRequest.PATH_LENGTH_MAX).orElse(""));
         int limit = request.limit();
         boolean isNumeric = request.flag("numeric");
         Set<Long> guests = names.search(tree, search);
-        List<Found> found = new ArrayList<>();
+        List<ListedEntry> found = new ArrayList<>();
         if (node.isDirectory()) {
-            forEachIn(
+            ListedEntry.forEachIn(
                     tree,
                     path,
                     node.inode(),
@@ -99,43 +77,30 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
                                                 .toLowerCase(Locale.ROOT)
                                                 .contains(search);
                         if (isWanted && request.maySee(name)) {
-                            found.add(Found.of(name, isNumeric, entry));
+                            found.add(listed(name, isNumeric, entry));
                         }
                     });
         }
-        Found last = Found.of(after, isNumeric, null);
-        found.removeIf(entry -> Found.ORDER.compare(entry, last) <= 0);
-        found.sort(Found.ORDER);
-        List<Found> page = found.subList(0, Math.min(limit, found.size()));
+        ListedEntry last = listed(after, isNumeric, null);
+        found.removeIf(entry -> ListedEntry.ORDER.compare(entry, last) <= 0);
+        found.sort(ListedEntry.ORDER);
+        List<ListedEntry> page = found.subList(0, Math.min(limit, found.size()));
         ObjectNode answer = ApiJson.object().put("index", tree.appliedIndex());
         answer.set("node", names.addTo(tree, json(path, node)));
         ArrayNode entries = answer.putArray("entries");
-        page.forEach(entry -> entries.add(names.addTo(tree, json(entry.path, entry.entry))));
+        page.forEach(
+                entry -> entries.add(names.addTo(tree, json(entry.path(), entry.attributes()))));
         boolean isMore = found.size() > limit;
-        return answer.put("next", isMore ? Names.toText(page.get(limit - 1).path) : null);
+        return answer.put("next", isMore ? Names.toText(page.get(limit - 1).path()) : null);
     }
 
-    /** Passes on what is in a directory, or at any depth below it. */
-    private static void forEachIn(
-            Tree tree,
-            String directory,
-            long inode,
-            boolean isDeep,
-            BiConsumer<String, Attributes> out) {
-        for (Attributes entry : tree.list(inode)) {
-            String path = directory.isEmpty() ? entry.name() : directory + '/' + entry.name();
-            out.accept(path, entry);
-            if (isDeep && entry.isDirectory()) {
-                forEachIn(tree, path, entry.inode(), true, out);
-            }
-        }
+    private static ListedEntry listed(String path, boolean isNumeric, Attributes entry) {
+        return new ListedEntry(path, isNumeric ? ListedEntry.numericKey(path) : path, entry);
     }
 
     private static ObjectNode json(String path, Attributes entry) {
         ObjectNode node =
-                ApiJson.object()
-                        .put("path", Names.toText(path))
-                        .put("kind", entry.isDirectory() ? "directory" : "file")
+                ListedEntry.json(path, entry)
                         .put("size", entry.size())
                         .put("version", entry.version())
                         .put("modified", entry.mtime());

@@ -33,6 +33,7 @@ class ApiRequestTest {
         InetAddress client = InetAddress.getLoopbackAddress();
         return new ApiRequest(
                 new WebRequest("GET", "/", parameters, Map.of(), new byte[0], client),
-                WebUser.token("reader", true));
+                WebUser.token("reader", true),
+                path -> path);
     }
 }

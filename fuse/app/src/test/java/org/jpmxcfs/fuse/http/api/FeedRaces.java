@@ -93,7 +93,8 @@ final class FeedRaces {
     private ApiRequest logIn() {
         codes.add(Secret.hash("code"), Author.UNKNOWN);
         Authenticator.Login login = authenticator.login(get(Map.of()), "code").orElseThrow();
-        return new ApiRequest(get(Map.of("cookie", login.cookie())), login.session().caller());
+        return new ApiRequest(
+                get(Map.of("cookie", login.cookie())), login.session().caller(), path -> path);
     }
 
     private static WebRequest get(Map<String, String> headers) {

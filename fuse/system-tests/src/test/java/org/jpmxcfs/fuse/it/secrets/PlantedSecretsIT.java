@@ -159,6 +159,7 @@ class PlantedSecretsIT {
             GET guests/moves                                        => 104
             GET tree?path=nodes/node1                               => qemu-server
             GET tree?path=&search=pem&at=PLANTED                    => pve-root-ca.pem
+            GET find?text=e&limit=1000                              => pve-root-ca.pem
             GET file?path=pve-root-ca.pem                           => plainCert2
             GET file?path=priv/token.cfg                            => read-only token
             GET file?path=moved.txt                                 => plainAfterMove
