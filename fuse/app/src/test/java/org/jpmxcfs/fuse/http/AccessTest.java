@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.FailedAttempts;
 import org.jpmxcfs.fuse.http.api.Api;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.DaemonThreads;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -390,6 +392,73 @@ class AccessTest {
         String streamed = awaitLine(events, "last-of-moves").toString();
         assertTrue(streamed.contains("public-first") && !streamed.contains("priv/"), streamed);
         revoke("mover", events);
+    }
+
+    /**
+     * Each question names a file or directory by the name that it has got since. Only an empty
+     * directory can be renamed.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "priv/lone, lone, priv/lone, lone",
+        "priv/box/a, box/a, priv/box/a, box/a",
+        "priv/box/a, box/a, priv/box, box",
+        "nodes/left/priv/a, left/priv/a, nodes/left, left",
+        "copy.key, copy, copy.key, copy"
+    })
+    void shouldShowNoOldSecretOfAMovedFile(
+            String secret, String plain, String from, String to, @TempDir Path dir)
+            throws Exception {
+        try (ServedNode own = new ServedNode(dir)) {
+            // given
+            ServedNode.Client full = own.login();
+            for (int end = secret.indexOf('/'); end > 0; end = secret.indexOf('/', end + 1)) {
+                own.files().makeDirectory(secret.substring(0, end));
+            }
+            own.filesBy(new Author(0, 0, 11, "vi"))
+                    .replace(secret, "made-up\n".getBytes(StandardCharsets.UTF_8));
+            long then = full.json("/session").get("lastIndex").asLong();
+            own.filesBy(new Author(0, 0, 12, "vi"))
+                    .replace(secret, "harmless\n".getBytes(StandardCharsets.UTF_8));
+            long edit = full.json("/session").get("lastIndex").asLong();
+            for (String inner = secret;
+                    !inner.equals(from);
+                    inner = inner.substring(0, inner.lastIndexOf('/'))) {
+                own.submit(new Mutation.Delete(Location.of(inner)));
+            }
+            own.files().makeDirectory("box");
+            own.move(from, to);
+            own.files().makeDirectory("priv");
+            ServedNode.Client limited = own.token("reader", true);
+            List<String> answers = new ArrayList<>();
+
+            // when
+            for (String path : List.of(plain, to, secret, from, "box", "")) {
+                for (String route :
+                        List.of(
+                                "compare?from=",
+                                "tree?at=",
+                                "blame?at=",
+                                "file?withPrivate=false&at=",
+                                "changes?until=")) {
+                    String question = "/api/v1/" + route + then + "&path=" + path;
+                    answers.add(question + full.get(question).body());
+                    answers.add(question + limited.get(question).body());
+                }
+                String restore =
+                        "{\"path\":\"%s\",\"at\":\"%d\",\"dryRun\":true}".formatted(path, then);
+                answers.add(restore + full.send("POST", "/api/v1/restore", restore).body());
+                assertEquals(403, limited.send("POST", "/api/v1/restore", restore).statusCode());
+            }
+            String undo = "{\"change\":%d,\"dryRun\":true}".formatted(edit);
+            answers.add(undo + full.send("POST", "/api/v1/undo", undo).body());
+
+            // then
+            assertEquals(List.of(), answers.stream().filter(it -> it.contains("made-up")).toList());
+            assertEquals(
+                    "made-up\n",
+                    full.get("/api/v1/file?path=%s&at=%d".formatted(secret, then)).body());
+        }
     }
 
     /** An empty page would tell that a secret has changed, and when. */

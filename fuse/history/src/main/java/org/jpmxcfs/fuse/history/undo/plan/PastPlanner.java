@@ -111,17 +111,17 @@ final class PastPlanner {
             return;
         }
         String pathThen = then.nameOf(path);
+        out.addParents(path);
+        add(then.tree().find(pathThen), pathThen, path);
+    }
+
+    private void add(Attributes entry, String pathThen, String path) throws IOException {
         if (TreePaths.isSecret(pathThen) && !TreePaths.isSecret(path)) {
             throw new RefusedException(
                     "%s was the secret %s then, and others could read it under its present name"
                             .formatted(Printable.path(path), Printable.path(pathThen)),
                     "restore that path instead");
         }
-        out.addParents(path);
-        add(then.tree().find(pathThen), pathThen, path);
-    }
-
-    private void add(Attributes entry, String pathThen, String path) throws IOException {
         if (isUnderway(path)) {
             return;
         }
