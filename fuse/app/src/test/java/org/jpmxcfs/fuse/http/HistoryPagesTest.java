@@ -242,15 +242,15 @@ class HistoryPagesTest {
     @Test
     void shouldShowPrivateLinesOnlyIfSecretsAreRequested() throws Exception {
         node.files().makeDirectory("priv");
-        write("priv/key", "secret\n");
+        write("priv/key", "made-up\n");
 
         String whole = client.json("/compare?from=1").toString();
         String named = client.json("/compare?path=priv/key&from=1").toString();
         String asked = client.json("/compare?from=1&withPrivate=true").toString();
 
         assertTrue(whole.contains("priv/key"), whole);
-        assertFalse(whole.contains("secret") || named.contains("secret"), whole + named);
-        assertTrue(asked.contains("secret"), asked);
+        assertFalse(whole.contains("made-up") || named.contains("made-up"), whole + named);
+        assertTrue(asked.contains("made-up"), asked);
     }
 
     @Test

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.Secrets;
@@ -28,7 +30,10 @@ import org.jpmxcfs.log.model.RemovedContent;
  * @param after its content at the later moment; null if it did not exist
  */
 public record FileDifference(String pathBefore, byte[] before, String pathAfter, byte[] after) {
-    private static final int CONTEXT_LINES = 3;
+    /** The unchanged lines that are shown on each side of a change. */
+    public static final int CONTEXT_LINES = 3;
+
+    private static final String NO_NEWLINE = "\n\\ No newline at end of file";
     private static final int EDITS_MAX = 5_000;
     private static final int COMPARISONS_MAX = 250_000_000;
     private static final String NOTHING = "/dev/null";
@@ -42,6 +47,11 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
     /** Whether one of the contents is not valid UTF-8 text, or was removed from the history. */
     public boolean isBinary() {
         return isBinary(before) || isBinary(after);
+    }
+
+    /** Whether one of the contents was removed from the history. */
+    public boolean hasRemovedContent() {
+        return isRemoved(before) || isRemoved(after);
     }
 
     private static boolean isBinary(byte[] content) {
@@ -93,7 +103,7 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
         }
         String from = before == null ? NOTHING : "a/" + Printable.name(pathBefore);
         String to = after == null ? NOTHING : "b/" + Printable.name(pathAfter);
-        if (isRemoved(before) || isRemoved(after)) {
+        if (hasRemovedContent()) {
             return List.of(
                     "Files %s and %s differ; a content was removed from the history"
                             .formatted(from, to));
@@ -169,7 +179,7 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         String last = lines.remove(lines.size() - 1);
         if (!last.isEmpty()) {
-            lines.add(last + "\n\\ No newline at end of file");
+            lines.add(last + NO_NEWLINE);
         }
         return lines;
     }
@@ -180,37 +190,66 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
         ADDED
     }
 
-    /** A line with its numbers in both versions, from 1; 0 where it is not there. */
-    public record Line(LineKind kind, int before, int after, String text) {}
+    public enum LineEnding {
+        LF(""),
+        CRLF("\r"),
+        NONE(NO_NEWLINE);
 
-    /** All lines of both versions in order, for display side by side. */
+        private final String inPatch;
+
+        LineEnding(String inPatch) {
+            this.inPatch = inPatch;
+        }
+    }
+
+    /**
+     * A line with its numbers in both versions, from 1; 0 where it is not there.
+     *
+     * @param ending present if the other version has this text with another ending in its place
+     */
+    public record Line(
+            LineKind kind, int before, int after, String text, Optional<LineEnding> ending) {}
+
+    /** All lines of both versions in order, for display side by side. They match the patch. */
     public List<Line> lines() {
-        List<String> old = textLines(before);
+        List<String> old = patchLines(before);
         List<Line> lines = new ArrayList<>();
         int oldCount = 0; // lines of each version that are in the list
         int newCount = 0;
-        for (AbstractDelta<String> delta : patch(old, textLines(after)).getDeltas()) {
+        for (AbstractDelta<String> delta : patch(old, patchLines(after)).getDeltas()) {
             while (oldCount < delta.getSource().getPosition()) {
-                String text = old.get(oldCount);
-                lines.add(new Line(LineKind.SAME, ++oldCount, ++newCount, text));
+                String line = old.get(oldCount);
+                lines.add(line(LineKind.SAME, ++oldCount, ++newCount, line, Set.of()));
             }
-            for (String text : delta.getSource().getLines()) {
-                lines.add(new Line(LineKind.REMOVED, ++oldCount, 0, text));
+            Set<String> removed = new HashSet<>(delta.getSource().getLines());
+            Set<String> added = new HashSet<>(delta.getTarget().getLines());
+            for (String line : delta.getSource().getLines()) {
+                lines.add(line(LineKind.REMOVED, ++oldCount, 0, line, added));
             }
-            for (String text : delta.getTarget().getLines()) {
-                lines.add(new Line(LineKind.ADDED, 0, ++newCount, text));
+            for (String line : delta.getTarget().getLines()) {
+                lines.add(line(LineKind.ADDED, 0, ++newCount, line, removed));
             }
         }
         while (oldCount < old.size()) {
-            String text = old.get(oldCount);
-            lines.add(new Line(LineKind.SAME, ++oldCount, ++newCount, text));
+            String line = old.get(oldCount);
+            lines.add(line(LineKind.SAME, ++oldCount, ++newCount, line, Set.of()));
         }
         return lines;
     }
 
-    private static List<String> textLines(byte[] content) {
-        return content == null
-                ? List.of()
-                : new String(content, StandardCharsets.UTF_8).lines().toList();
+    /** Splits a line of a patch. The other version has the lines {@code others} in its place. */
+    private static Line line(
+            LineKind kind, int before, int after, String ended, Set<String> others) {
+        LineEnding ending =
+                ended.endsWith(NO_NEWLINE)
+                        ? LineEnding.NONE
+                        : ended.endsWith("\r") ? LineEnding.CRLF : LineEnding.LF;
+        String text = ended.substring(0, ended.length() - ending.inPatch.length());
+        boolean differs =
+                !others.isEmpty()
+                        && Stream.of(LineEnding.values())
+                                .anyMatch(it -> it != ending && others.contains(text + it.inPatch));
+        return new Line(
+                kind, before, after, text, differs ? Optional.of(ending) : Optional.empty());
     }
 }
