@@ -55,6 +55,44 @@ class ChangesAndBlameTest {
     }
 
     @Test
+    void shouldFilterByAListOfSettings() throws Exception {
+        for (String subject : List.of("", "&guest=db")) {
+            String list = ServedNode.encoded("memory, co*,");
+
+            JsonNode answer = client.json("/changes?limit=2&setting=" + list + subject);
+
+            assertEquals(
+                    List.of("cores 2 -> 4", "memory 4096 -> 512"),
+                    answer.findValuesAsString("what"));
+        }
+    }
+
+    @Test
+    void shouldFilterByAnAuthorAsARowShowsIt() throws Exception {
+        // given
+        String task = "task UPID:node1";
+        List<Author> authors =
+                List.of(
+                        new Author(0, 0, 21, "sed"),
+                        new Author(0, 54_321, 22, "sed"),
+                        new Author(0, 0, 23, "vim"),
+                        new Author(0, 0, 24, task, "root@pam", "qmrestore 103"),
+                        new Author(0, 0, 25, task, "root@pam", "qmclone 103"));
+        for (Author by : authors) {
+            node.filesBy(by).replace("file" + by.pid(), new byte[] {'x'});
+        }
+
+        for (String shown : List.of("root (sed)", "54321 (sed)", "root (qmrestore)")) {
+            // when
+            String by = "?by=" + ServedNode.encoded(shown);
+
+            // then
+            assertEquals(List.of(shown), client.json("/changes" + by).findValuesAsString("author"));
+            assertEquals(1, client.json("/history" + by + "&edits=true").get("changes").size());
+        }
+    }
+
+    @Test
     void shouldSayThatRedactedChangesWereNotSearched() throws Exception {
         assertFalse(client.json("/changes?search=nas").has("unsearched"));
 

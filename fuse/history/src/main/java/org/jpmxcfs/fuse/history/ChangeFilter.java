@@ -15,7 +15,7 @@ import org.jpmxcfs.materializer.history.Selection;
  *
  * @param since only changes after this moment; a time includes changes at it
  * @param until only changes up to this moment
- * @param by only changes of this user, by name or number, or of this program
+ * @param by only changes of the authors with this name; see {@link AuthorText#isOf}
  */
 public record ChangeFilter(
         Optional<Moment> since,

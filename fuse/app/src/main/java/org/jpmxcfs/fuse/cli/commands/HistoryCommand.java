@@ -98,13 +98,15 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     @Option(
             names = "--by",
             paramLabel = "USER|PROGRAM",
-            description = "Only what this user, or this program, has changed.")
+            description =
+                    "Only what this user or program has changed, or both, as in 'root (sed)'.")
     private String by;
 
     @Option(
             names = "--setting",
             paramLabel = "NAME",
-            description = "Only changes of this setting; * stands for anything, as in 'net*'.")
+            description =
+                    "Only changes of these settings; * stands for anything, as in 'memory,net*'.")
     private String setting;
 
     @Option(

@@ -15,7 +15,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  * Selects changes of the view. Each is narrowed to the files and settings that were asked for.
  *
  * @param filter by time, author and path
- * @param setting the name of a setting, in which {@code *} stands for anything
+ * @param setting names of settings with commas between them, in which {@code *} stands for anything
  * @param search the words of a {@link RowSearch}
  * @param scope where the search looks
  * @param withQuiet also changes that {@link ChangeWords#of} has no words for, such as of locks

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -126,14 +127,23 @@ final class ChangeSearch {
         this.database = database;
         this.reader = new ChangeReader(database);
         this.query = query;
-        this.setting =
-                query.setting()
-                        .map(name -> Pattern.compile(Pattern.quote(name).replace("*", "\\E.*\\Q")));
+        this.setting = query.setting().map(ChangeSearch::patternOf);
         this.search = query.search().map(RowSearch::new);
         selectSubject();
         selectSettings();
         selectAuthors();
         selectTime();
+    }
+
+    private static List<String> namesIn(String settings) {
+        return Stream.of(settings.split(",", -1)).map(String::strip).toList();
+    }
+
+    private static Pattern patternOf(String settings) {
+        return Pattern.compile(
+                namesIn(settings).stream()
+                        .map(name -> Pattern.quote(name).replace("*", "\\E.*\\Q"))
+                        .collect(Collectors.joining("|")));
     }
 
     /** Leaves out the changes up to a number. */
@@ -397,7 +407,7 @@ final class ChangeSearch {
             }
         }
         if (query.setting().isPresent() && !isByIds) {
-            selectEdits(query.setting().get().replace('*', '%'));
+            selectEdits(namesIn(query.setting().get().replace('*', '%')));
         }
     }
 
@@ -425,13 +435,15 @@ final class ChangeSearch {
      * Selects changes by their ids if they are few. Otherwise each change is tested in its turn,
      * which soon finds a page of them.
      */
-    private void selectEdits(String pattern) throws IOException {
-        String keys = "(SELECT id FROM keys WHERE name LIKE ? OR name = 'lxc.*')";
+    private void selectEdits(List<String> patterns) throws IOException {
+        String keys =
+                "(SELECT id FROM keys WHERE %sname = 'lxc.*')"
+                        .formatted("name LIKE ? OR ".repeat(patterns.size()));
         List<Long> ids =
                 database.list(
                         "SELECT change FROM edits WHERE key IN " + keys + " LIMIT " + IDS_MAX,
                         row -> row.number(1),
-                        pattern);
+                        patterns.toArray());
         if (ids.size() < IDS_MAX) {
             whereIdIn("SELECT value FROM json_each(?)", ids.toString());
         } else {
@@ -439,17 +451,34 @@ final class ChangeSearch {
                     "EXISTS (SELECT 1 FROM edits e WHERE e.change = c.id AND +e.key IN "
                             + keys
                             + ")",
-                    pattern);
+                    patterns.toArray());
         }
     }
 
     private void selectAuthors() throws IOException {
-        if (query.filter().by().isPresent()) {
-            where("c.author IN " + list(authors(query.filter().selection().by())));
+        if (query.filter().by().isEmpty()) {
+            return;
         }
+        Predicate<Author> isWanted = query.filter().selection().by();
+        String ofAuthors = "c.author IN " + list(authors(isWanted));
+        Optional<String> task = AuthorText.programIn(query.filter().by().get());
+        if (task.isEmpty()) {
+            where(ofAuthors);
+            return;
+        }
+        // A row shows the type of a task as its program, and the type is stored with the change.
+        where(
+                "(%s OR (c.author IN %s AND instr(c.task || ' ', ?) = 1))"
+                        .formatted(ofAuthors, list(authors(isWanted, task.get()))),
+                task.get() + ' ');
     }
 
     private List<Long> authors(Predicate<Author> isWanted) throws IOException {
+        return authors(isWanted, "");
+    }
+
+    /** The ids of the authors that are wanted if they make this request. */
+    private List<Long> authors(Predicate<Author> isWanted, String request) throws IOException {
         List<Long> ids = new ArrayList<>();
         database.visit(
                 "SELECT id, uid, login_uid, program, api_user FROM authors",
@@ -461,7 +490,7 @@ final class ChangeSearch {
                                     0,
                                     row.text(4),
                                     row.text(5),
-                                    "");
+                                    row.text(5).isEmpty() ? "" : request);
                     if (isWanted.test(by)) {
                         ids.add(row.number(1));
                     }

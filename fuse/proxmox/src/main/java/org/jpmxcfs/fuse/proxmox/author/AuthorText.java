@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.proxmox.author;
 
+import java.util.Optional;
 import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
@@ -25,6 +26,14 @@ public final class AuthorText {
         boolean isTask = by.isTask() && !by.apiRequest().isEmpty();
         String program = isTask ? by.apiRequest().split(" ", 2)[0] : by.program();
         return user.equals(localUser(by)) ? user + " (" + Printable.name(program) + ")" : user;
+    }
+
+    /** The program in an author that {@link #forPeople} has printed; empty if it has none. */
+    public static Optional<String> programIn(String printed) {
+        int start = printed.indexOf(" (");
+        return start >= 0 && printed.endsWith(")")
+                ? Optional.of(printed.substring(start + 2, printed.length() - 1))
+                : Optional.empty();
     }
 
     /** For entries of the journal: user, program and process, such as {@code anna/vim[4711]}. */
@@ -60,8 +69,8 @@ public final class AuthorText {
     }
 
     /**
-     * Whether this is the name or number of the user, the user of Proxmox's API or its token, or
-     * the name of the program.
+     * Whether this is the name or number of the user, the user of Proxmox's API or its token, the
+     * name of the program, or the author {@link #forPeople as it is printed}.
      */
     public boolean isOf(Author by, String name) {
         if (!by.isKnown()) {
@@ -70,6 +79,7 @@ public final class AuthorText {
         String apiUser = by.isHa() ? "" : Names.toText(by.apiUser());
         boolean isLocal = !by.isHa() && !isForApi(by);
         return name.equals(user(by))
+                || (name.endsWith(")") && name.equals(forPeople(by)))
                 || (isLocal && name.equals(Integer.toUnsignedString(by.person())))
                 || isUserNamed(apiUser, name)
                 || name.equals(Names.toText(by.program()));
