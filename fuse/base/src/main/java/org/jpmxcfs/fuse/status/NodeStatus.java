@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.status;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -239,6 +240,15 @@ public record NodeStatus(
     }
 
     /**
+     * Whether a change can succeed now; null for a past state. This is what people are told. {@link
+     * #quorate} is what the mount and Proxmox see, which must outlast an election or a short stall.
+     */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public Boolean hasQuorum() {
+        return quorate == null ? null : (Boolean) (quorate && !order.isCutOff());
+    }
+
+    /**
      * Why the journal misses the changes that are made now; empty if it misses none. A single node
      * refuses what it cannot record, and nobody else changes its tree.
      */
@@ -261,7 +271,7 @@ public record NodeStatus(
         if (isSaid(trouble)) {
             return Optional.of(trouble);
         }
-        return Boolean.FALSE.equals(quorate) ? Optional.of("no quorum") : Optional.empty();
+        return Boolean.FALSE.equals(hasQuorum()) ? Optional.of("no quorum") : Optional.empty();
     }
 
     /**
@@ -271,7 +281,7 @@ public record NodeStatus(
         List<String> troubles = new ArrayList<>();
         // An observer refuses nothing, and its reason says what is not recorded.
         boolean isRefusing =
-                Boolean.FALSE.equals(quorate) && order.mode() != OrderStatus.Mode.OBSERVER;
+                Boolean.FALSE.equals(hasQuorum()) && order.mode() != OrderStatus.Mode.OBSERVER;
         String before = isRefusing ? "changes are refused: " : "";
         fault().ifPresent(reason -> troubles.add(before + reason));
         // The reason for refused changes may quote the journal's error.

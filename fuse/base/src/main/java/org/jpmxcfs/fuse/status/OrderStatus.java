@@ -61,6 +61,21 @@ public record OrderStatus(
         return new OrderStatus(mode, null, List.of());
     }
 
+    /**
+     * Whether this Raft member reaches neither a majority of the voters nor another member that
+     * leads. It can then commit nothing, although it stays quorate until its lease ends.
+     */
+    public boolean isCutOff() {
+        if (!(cluster instanceof RaftStatus raft)) {
+            return false;
+        }
+        List<Member> voters = members.stream().filter(it -> Boolean.TRUE.equals(it.voter)).toList();
+        List<Member> reached = voters.stream().filter(Member::isReached).toList();
+        return !voters.isEmpty()
+                && 2 * reached.size() <= voters.size()
+                && reached.stream().noneMatch(it -> !it.self && it.name.equals(raft.leader()));
+    }
+
     /** The cluster as one member sees it: what both engines know. */
     @JsonTypeInfo(
             use = JsonTypeInfo.Id.NAME,
@@ -202,6 +217,11 @@ public record OrderStatus(
         /** Whether its daemon answers this node, also if it takes no changes. */
         public boolean isLinked() {
             return online || report.quorate() != null;
+        }
+
+        /** A link is up a moment before the member's first report arrives on it. */
+        private boolean isReached() {
+            return isLinked() || links.stream().anyMatch(link -> Boolean.TRUE.equals(link.up()));
         }
 
         /** Why it is offline although its daemon answers; otherwise empty. */

@@ -124,7 +124,8 @@ class NodeStatusTest {
                         + "'writtenADayBytes':7,'lastError':'','mended':''},"
                         + "'ipc':{'service':'s','answered':1,'refused':2},"
                         + "'audit':{'socket':'/dev/log','index':2,'trouble':''},"
-                        + "'web':{'url':'http://127.0.0.1:5411','trouble':''},'mode':'local'}";
+                        + "'web':{'url':'http://127.0.0.1:5411','trouble':''},'mode':'local',"
+                        + "'hasQuorum':true}";
         assertEquals(expected.replace('\'', '"'), json.toString());
     }
 

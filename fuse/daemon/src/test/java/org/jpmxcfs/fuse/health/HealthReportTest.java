@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.backup.BackupRecord;
 import org.jpmxcfs.fuse.health.HealthReport.Finding;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HealthReportTest {
     private static final long NOW = 1_800_000_000L;
@@ -196,6 +199,48 @@ class HealthReportTest {
                                 Level.WARNING,
                                 "old entries cannot be deleted: process 7 is still reading the old journal entries")),
                 report.findings());
+    }
+
+    /** The node is "a", and its lease has not ended. "d" is no voter. */
+    @ParameterizedTest
+    @CsvSource({
+        "a, '', false",
+        "b, '', false",
+        "'', '', false",
+        "a, d, false",
+        "'', b, true",
+        "a, c, true"
+    })
+    void shouldReportALostMajorityBeforeTheLeaseEnds(
+            String leader, String online, boolean hasQuorum) throws Exception {
+        add(raftStatus(leader, "abc", online));
+
+        assertEquals(
+                !hasQuorum,
+                report.findings()
+                        .contains(new Finding(Level.CRITICAL, "changes are refused: no quorum")));
+    }
+
+    @Test
+    void shouldTrustALeaderThatReachesTheMajorityForThisNode() throws Exception {
+        add(raftStatus("b", "abcde", "b"));
+
+        assertEquals(Level.WARNING, report.level());
+    }
+
+    private static String raftStatus(String leader, String voters, String online) {
+        List<String> members =
+                Stream.of("a", "b", "c", "d", "e")
+                        .map(name ->
+                                "{'name':'%s','self':%b,'voter':%b,'online':%b}"
+                                        .formatted(
+                                                name,
+                                                name.equals("a"),
+                                                voters.contains(name),
+                                                ("a" + online).contains(name)))
+                        .toList();
+        return "{'quorate':true,'cluster':{'quorate':true,'leader':'%s'},'members':%s}"
+                .formatted(leader, members);
     }
 
     @Test

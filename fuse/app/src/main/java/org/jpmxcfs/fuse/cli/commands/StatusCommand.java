@@ -95,6 +95,10 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
     static void show(NodeStatus status, boolean asJson, PrintWriter out) {
         ObjectNode shown = StatusJson.tree(status);
         if (!asJson) {
+            shown.remove("hasQuorum");
+            if (!status.isPast()) {
+                shown.put("quorate", status.hasQuorum());
+            }
             shown.remove("members"); // 'jpmxcfs cluster status' has a table of them
             shown.remove("authors"); // 'jpmxcfs health' has them in words
             if (status.order().inCluster().isPresent()) {
@@ -169,7 +173,7 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
             if (status.isPast()) {
                 return "past, read-only";
             }
-            if (!status.quorate() && status.whyPmxcfsIsUnusable().isEmpty()) {
+            if (!status.hasQuorum() && status.whyPmxcfsIsUnusable().isEmpty()) {
                 return "no quorum";
             }
             boolean isPaused = mount.isObserved() && status.whyNotRecording().isPresent();

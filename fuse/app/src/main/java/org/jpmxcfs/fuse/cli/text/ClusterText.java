@@ -31,6 +31,7 @@ public final class ClusterText {
     /** The facts of a node's cluster, for {@link Facts#print}. */
     public static ObjectNode of(OrderStatus status) {
         ObjectNode facts = StatusJson.treeOf(status.cluster()).remove(REWORDED);
+        facts.put("quorate", status.cluster().quorate() && !status.isCutOff());
         if (status.cluster() instanceof CorosyncStatus corosync) {
             addCorosync(facts, corosync, status.members());
         } else {

@@ -55,8 +55,10 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
     }
 
     WebResponse members(ApiRequest request) {
-        OrderStatus order = context.status().order();
+        NodeStatus status = context.status();
+        OrderStatus order = status.order();
         ObjectNode cluster = order.inCluster().map(StatusJson::treeOf).orElseGet(ApiJson::object);
+        cluster.put("hasQuorum", status.hasQuorum());
         ArrayNode members = cluster.putArray("members");
         members(order, context.nodeName()).forEach(member -> members.add(StatusJson.tree(member)));
         StatusJson.addMillis(cluster);

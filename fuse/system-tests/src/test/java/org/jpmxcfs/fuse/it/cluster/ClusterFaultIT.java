@@ -218,6 +218,7 @@ class ClusterFaultIT {
 
         load.meet(() -> cluster.members().forEach(member -> member.host().unplug()));
         Until.holds("its links end", () -> leader.status().order().onlineCount() == 1);
+        Until.holds("people are told", () -> !leader.status().hasQuorum());
         assertEquals(members, membersOn(leader));
         cluster.members().forEach(member -> member.host().plugIn());
 

@@ -85,6 +85,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
         OrderStatus status = mount.status().order();
         if (asJson) {
             ObjectNode shown = StatusJson.treeOf(status.cluster());
+            shown.put("hasQuorum", mount.status().hasQuorum());
             shown.set("members", StatusJson.tree(status).get("members"));
             Facts.print(shown, true, out);
         } else {
