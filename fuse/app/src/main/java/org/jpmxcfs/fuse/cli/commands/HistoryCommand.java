@@ -28,14 +28,13 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.PathGlob;
 import org.jpmxcfs.fuse.history.SupersededChange;
-import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.git.ExportScope;
 import org.jpmxcfs.fuse.history.git.FastExport;
 import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.NamedChanges;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.ChangeQuery.Scope;
 import org.jpmxcfs.fuse.history.view.HistoryView;
@@ -307,50 +306,27 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
-    /** A word stands for an object, else for an author, a user without its realm, or a change. */
     private ChangeQuery named(HistoryReader history, Subject unknown) throws IOException {
-        HistoryView view = history.view();
         String word = Printable.line(path);
-        ChangeFilter filter = filter(history, any -> true);
-        ChangeQuery all = query(Subject.OfPath.EVERYTHING, filter);
-        ChangeFilter ofAuthor =
-                new ChangeFilter(filter.since(), filter.until(), Optional.of(path), filter.path());
-        boolean isAuthor =
-                by == null && !view.newest(ChangeQuery.of(all.subject(), ofAuthor), 1).isEmpty();
-        Optional<Subject> objects = view.guests().objects(path);
-        if (objects.isPresent()) {
-            if (isAuthor) {
-                note("--by=%s lists what this user has changed".formatted(word));
-            }
-            return query(objects.get(), filter);
-        }
-        history.suggestLongerPaths(unknown);
-        if (isAuthor) {
-            note("%s is taken for --by=%1$s".formatted(word));
-            return all.withFilter(ofAuthor);
-        }
-        Optional<Subject> user = view.guests().user(path);
-        if (user.isPresent()) {
-            return query(user.get(), filter);
-        }
-        Optional<Change> change = history.changeNamed(path);
-        if (change.isEmpty()) {
+        Optional<NamedChanges> named =
+                NamedChanges.of(history, path, query(unknown, filter(history, any -> true)));
+        if (named.isEmpty()) {
             throw new UserException(
                     "%s: the history has no such guest, path, object or change; try --search=%1$s, or see what there is with 'jpmxcfs history'"
                             .formatted(word));
         }
-        if (since != null || until != null) {
-            throw misuse("%s is one change: leave out --since and --until".formatted(word));
+        switch (named.get().meaning()) {
+            case OBJECT_BEFORE_AUTHOR ->
+                    note("--by=%s lists what this user has changed".formatted(word));
+            case AUTHOR -> note("%s is taken for --by=%1$s".formatted(word));
+            case CHANGE -> {
+                if (since != null || until != null) {
+                    throw misuse("%s is one change: leave out --since and --until".formatted(word));
+                }
+            }
+            case OBJECT -> {}
         }
-        long number = change.get().head().number();
-        ChangeQuery one =
-                all.withFilter(
-                        new ChangeFilter(
-                                Optional.of(Moment.after(number - 1)),
-                                Optional.of(Moment.after(number)),
-                                filter.by(),
-                                filter.path()));
-        return ChangeWords.of(change.get()).isEmpty() ? one.includingQuiet() : one;
+        return named.get().query();
     }
 
     private ObjectKind kindOf(String label) {

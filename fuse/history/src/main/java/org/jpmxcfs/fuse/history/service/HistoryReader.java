@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
@@ -86,6 +85,13 @@ public final class HistoryReader implements AutoCloseable {
     public record PastFile(
             long index, PathVersion version, List<Attributes> children, List<String> warnings) {}
 
+    /**
+     * The oldest state of the tree that the history has.
+     *
+     * @param timeMillis empty for a history that began with an empty tree
+     */
+    public record Start(long index, OptionalLong timeMillis) {}
+
     HistoryReader(HistoryService service, ProgressListener progress) {
         this.service = service;
         this.progress = progress;
@@ -105,6 +111,17 @@ public final class HistoryReader implements AutoCloseable {
     /** The periods that this history has not recorded, the oldest first. */
     public List<Coverage.Gap> gaps() throws IOException {
         return view().coverage().gaps();
+    }
+
+    /** Where the history begins: with the tree that the node found, or that retention has left. */
+    public Start start() throws IOException {
+        Optional<Coverage.Gap> before = gaps().stream().filter(Coverage.Gap::isStart).findFirst();
+        long base = readPast(past -> past.timeline().baseIndex());
+        return before.isEmpty()
+                ? new Start(base, OptionalLong.empty())
+                : new Start(
+                        Math.max(base, before.get().indexBefore()),
+                        OptionalLong.of(before.get().toMillis()));
     }
 
     /** What the journal has of a gap; empty if that part was deleted or cannot be read. */
@@ -300,13 +317,7 @@ public final class HistoryReader implements AutoCloseable {
         }
         List<String> longer = view().pathsEndingWith(path, SUGGESTIONS_MAX);
         if (!longer.isEmpty()) {
-            throw new UserException(
-                    "%s is not at the top of the tree; give the whole path: %s"
-                            .formatted(
-                                    Printable.path(path),
-                                    longer.stream()
-                                            .map(Printable::path)
-                                            .collect(Collectors.joining(", "))));
+            throw new LongerPathsException(path, longer);
         }
     }
 
@@ -366,6 +377,11 @@ public final class HistoryReader implements AutoCloseable {
     }
 
     // --- contents -------------------------------------------------------------------------------
+
+    /** What was at a path after an entry, also under another name; empty if nothing was. */
+    public Optional<PathVersion> versionAt(String path, long index) throws IOException {
+        return readPast(past -> new PastFiles(past.timeline(), progress).underAnyName(path, index));
+    }
 
     /** A guest's configuration, a file or a directory at a moment; fails if it was not there. */
     public PastFile fileAt(Subject subject, PastMoment moment) throws IOException {

@@ -23,9 +23,7 @@ public final class ChangeJson {
 
     public static ObjectNode of(Change change, List<ChangeWords.Line> lines) {
         ObjectNode json = of(change.head());
-        ArrayNode summary = json.putArray("summary");
-        lines.forEach(
-                line -> summary.addObject().put("object", line.object()).put("what", line.what()));
+        putSummary(json, lines);
         ArrayNode files = json.putArray("files");
         for (ChangedFile file : change.files()) {
             ObjectNode one =
@@ -38,6 +36,13 @@ public final class ChangeJson {
             file.objects().forEach(object -> objects.add(of(object)));
         }
         return json;
+    }
+
+    /** Adds the words of a change. */
+    public static void putSummary(ObjectNode change, List<ChangeWords.Line> lines) {
+        ArrayNode summary = change.putArray("summary");
+        lines.forEach(
+                line -> summary.addObject().put("object", line.object()).put("what", line.what()));
     }
 
     public static ObjectNode of(Blame blame) {

@@ -55,6 +55,11 @@ public record ChangeQuery(
         return new ChangeQuery(subject, filter, setting, text, where, withQuiet, kinds);
     }
 
+    /** The same for another subject. */
+    public ChangeQuery about(Subject other) {
+        return new ChangeQuery(other, filter, setting, search, scope, withQuiet, kinds);
+    }
+
     public ChangeQuery withFilter(ChangeFilter other) {
         return new ChangeQuery(subject, other, setting, search, scope, withQuiet, kinds);
     }
