@@ -438,6 +438,8 @@ class AccessTest {
                         List.of(
                                 "compare?from=",
                                 "tree?at=",
+                                "version?at=",
+                                "versions?at=",
                                 "blame?at=",
                                 "file?withPrivate=false&at=",
                                 "changes?until=")) {

@@ -48,7 +48,7 @@ class ChangesAndBlameTest {
                 client.json("/changes?guest=103&setting=memory&before=" + first.get("next"));
 
         assertEquals(List.of("memory 4096 -> 512"), first.findValuesAsString("what"));
-        assertEquals(List.of("vm 103 db"), first.findValuesAsString("object"));
+        assertEquals(List.of("vm 103 db"), first.get("changes").findValuesAsString("object"));
         assertEquals("alice@pve", first.at("/changes/0/author").asString());
         assertEquals(List.of("created: memory set to 4096"), second.findValuesAsString("what"));
         assertTrue(second.get("next").isNull());

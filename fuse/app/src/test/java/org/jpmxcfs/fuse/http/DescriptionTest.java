@@ -95,6 +95,13 @@ class DescriptionTest {
                     /history      | /history?path=nodes/node1/qemu-server/100.conf&since=2
                     /changes      | /changes?limit=3
                     /changes      | /changes?guest=100&setting=cores
+                    /changes      | /changes?about=cores
+                    /moment       | /moment
+                    /moment       | /moment?at=0
+                    /versions     | /versions?path=nodes&limit=1
+                    /versions     | /versions
+                    /version      | /version?path=nodes/node1/qemu-server/100.conf
+                    /version      | /version?path=priv/key&at=1
                     /blame        | /blame?guest=100
                     /compare      | /compare?from=1
                     /compare      | /compare?path=nodes/node1/qemu-server/100.conf

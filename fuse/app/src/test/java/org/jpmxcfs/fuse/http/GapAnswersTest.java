@@ -45,7 +45,8 @@ class GapAnswersTest {
         String restore =
                 "{\"path\": \"%s\", \"at\": \"%s\", \"dryRun\": true}".formatted(GUEST, time);
 
-        for (String route : List.of("/tree?at=", "/compare?from=", "/blame?guest=100&at=")) {
+        for (String route :
+                List.of("/tree?at=", "/compare?from=", "/blame?guest=100&at=", "/version?at=")) {
             assertTrue(client.json(route + time).at("/warnings/0").asString().contains(GAP), route);
         }
         HttpResponse<String> file = client.get("/api/v1/file?path=" + GUEST + "&at=" + time);
@@ -65,6 +66,7 @@ class GapAnswersTest {
                         "/changes",
                         "/blame?guest=100",
                         "/history",
+                        "/version",
                         "/tree",
                         "/find?text=100",
                         "/guests",
@@ -110,7 +112,8 @@ class GapAnswersTest {
     void shouldNameNoSecretFileToAReadOnlyToken() throws Exception {
         ServedNode.Client reader = node.token("report", /* isReadOnly= */ true);
 
-        for (String route : List.of("/tree?at=", "/compare?from=", "/blame?guest=100&at=")) {
+        for (String route :
+                List.of("/tree?at=", "/compare?from=", "/blame?guest=100&at=", "/version?at=")) {
             String warning = reader.json(route + time).at("/warnings/0").asString();
             assertTrue(warning.endsWith("changed within the gap: " + GUEST), warning);
         }

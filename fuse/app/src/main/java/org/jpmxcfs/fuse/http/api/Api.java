@@ -41,6 +41,9 @@ public final class Api implements Pages, AutoCloseable {
                     Map.entry("/file", (api, request) -> api.tree.file(request)),
                     Map.entry("/history", (api, request) -> api.history.history(request)),
                     Map.entry("/changes", (api, request) -> api.view.changes(request)),
+                    Map.entry("/moment", (api, request) -> api.versions.moment(request)),
+                    Map.entry("/version", (api, request) -> api.versions.version(request)),
+                    Map.entry("/versions", (api, request) -> api.versions.versions(request)),
                     Map.entry("/blame", (api, request) -> api.view.blame(request)),
                     Map.entry("/compare", (api, request) -> api.history.compare(request)),
                     Map.entry("/watch", (api, request) -> api.history.watch(request)),
@@ -60,6 +63,7 @@ public final class Api implements Pages, AutoCloseable {
     private final FindEndpoint find;
     private final HistoryEndpoints history;
     private final ViewEndpoints view;
+    private final VersionEndpoints versions;
     private final ChangeEndpoints changes;
     private final UndoEndpoint undo;
     private final Feed feed;
@@ -90,6 +94,7 @@ public final class Api implements Pages, AutoCloseable {
         find = new FindEndpoint(context, guestNames);
         history = new HistoryEndpoints(context, feed);
         view = new ViewEndpoints(context);
+        versions = new VersionEndpoints(context);
         changes = new ChangeEndpoints(context);
         undo = new UndoEndpoint(context);
         clockwork.startAfter(PlotSamples.INTERVAL.toNanos());

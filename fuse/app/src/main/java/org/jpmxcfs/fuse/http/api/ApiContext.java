@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
+import org.jpmxcfs.fuse.history.service.LongerPathsException;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.past.OpenPast;
@@ -89,6 +90,11 @@ public record ApiContext(
             throw Problem.of(503, unavailable.getMessage());
         } catch (BeyondHistoryException mistaken) {
             throw Problem.of(400, mistaken.getMessage());
+        } catch (LongerPathsException unknown) {
+            throw Problem.of(
+                    404,
+                    unknown.messageFor(path -> !TreePaths.isSecret(path))
+                            .orElse("the history has no such file or directory"));
         } catch (UserException outOfReach) {
             throw Problem.of(404, outOfReach.getMessage());
         }

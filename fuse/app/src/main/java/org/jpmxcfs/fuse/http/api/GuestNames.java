@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -38,9 +39,18 @@ final class GuestNames {
     }
 
     private static String read(Tree tree, Guest guest) {
-        String property = PROPERTIES.get(guest.type());
-        Content config = property == null ? null : tree.guestConfig(guest.id());
-        return config == null ? null : GuestProperties.read(config.toBytes()).get(property);
+        Content config = tree.guestConfig(guest.id());
+        return config == null ? null : in(guest.type(), config.toBytes()).orElse(null);
+    }
+
+    /** The name in a version of a file, if that is the configuration of a guest. */
+    static Optional<String> in(String path, byte[] content) {
+        return Optional.ofNullable(GuestPath.parse(path))
+                .flatMap(guest -> in(guest.type(), content));
+    }
+
+    private static Optional<String> in(GuestType type, byte[] config) {
+        return Optional.ofNullable(PROPERTIES.get(type)).map(GuestProperties.read(config)::get);
     }
 
     /** Whether the name or the id of a guest contains this text, which is in lower case. */

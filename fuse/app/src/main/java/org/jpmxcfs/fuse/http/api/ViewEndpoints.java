@@ -2,14 +2,13 @@ package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
@@ -39,43 +38,39 @@ record ViewEndpoints(ApiContext context) {
 
     private static WebResponse changes(ApiRequest request, HistoryReader history)
             throws IOException {
-        HistoryView view = history.view();
-        ChangeFilter filter =
-                new ChangeFilter(
-                        history.bound(request.moment("since")),
-                        until(request, history),
-                        request.text("by", TEXT_LENGTH_MAX),
-                        request::maySee);
-        ChangeQuery query =
-                new ChangeQuery(
-                        guest(
-                                        request,
-                                        history,
-                                        view.changeAt(history.resolve(request.moment("until"))))
-                                .orElse(new Subject.OfPath(request.path())),
-                        filter,
-                        request.text("setting", TEXT_LENGTH_MAX),
-                        request.text("search", TEXT_LENGTH_MAX),
-                        false);
+        ChangeList list = ChangeList.of(request, history);
+        ChangeQuery query = list.query();
+        ObjectNode answer =
+                page(request, history, ChangePage.before(request.number("before"), query, history));
+        if (query.subject() instanceof Subject.OfGuest of) {
+            answer.set("guest", json(of.guest()));
+        }
+        List<String> notes = new ArrayList<>(list.notes());
+        if (answer.get("changes").isEmpty()) {
+            history.view().coverage().caveat(query).ifPresent(notes::add);
+        }
+        notes.forEach(answer.putArray("notes")::add);
         List<String> warnings = history.warningOfList(request.moment("until")).stream().toList();
-        return ApiJson.answer(StatusJson.withWarnings(page(request, view, query), warnings));
+        return ApiJson.answer(StatusJson.withWarnings(answer, warnings));
     }
 
-    private static ObjectNode page(ApiRequest request, HistoryView view, ChangeQuery query)
+    private static ObjectNode page(ApiRequest request, HistoryReader history, ChangeQuery query)
             throws IOException {
+        HistoryView view = history.view();
         int limit = request.limit();
-        Deque<Change> left = new ArrayDeque<>(view.newest(query, limit + 1));
+        Deque<Change> left = new ArrayDeque<>(history.newestChanges(query, limit + 1));
         HistoryView.Expander expander = view.expander(query);
         ObjectNode answer = ApiJson.object();
         ArrayNode changes = answer.putArray("changes");
         long oldest = 0;
         long chars = 0;
         for (int i = 0; i < limit && !left.isEmpty() && chars < PAGE_CHARS_MAX; i++) {
-            Change change = visible(expander.expand(left.removeLast()), request);
+            Change change = ChangePage.visible(expander.expand(left.removeLast()), request);
             oldest = change.head().number();
             List<ChangeWords.Line> lines = query.words(change);
             if (!lines.isEmpty()) {
-                ObjectNode json = withAuthor(ChangeJson.of(change, lines), change.head());
+                ObjectNode json =
+                        ChangePage.withAuthor(ChangeJson.of(change, lines), change.head());
                 chars += json.toString().length();
                 changes.add(json);
             }
@@ -120,10 +115,7 @@ record ViewEndpoints(ApiContext context) {
     private static ObjectNode json(Subject subject, List<Blame> all) {
         ObjectNode answer = ApiJson.object().put("path", Names.toText(subject.path()));
         if (subject instanceof Subject.OfGuest of) {
-            answer.putObject("guest")
-                    .put("id", of.guest().path().id())
-                    .put("object", of.guest().toString())
-                    .put("destroyed", of.guest().isDestroyed());
+            answer.set("guest", json(of.guest()));
         }
         ArrayNode settings = answer.putArray("settings");
         for (Blame blame : all) {
@@ -132,24 +124,22 @@ record ViewEndpoints(ApiContext context) {
         return answer;
     }
 
-    private static ObjectNode forPage(ObjectNode setting, Blame blame, Subject subject) {
-        setting.put("label", blame.label(subject)).put("internal", blame.isInternal());
-        blame.setBy().ifPresent(head -> withAuthor(setting.withObjectProperty("change"), head));
-        blame.appliedBy()
-                .ifPresent(head -> withAuthor(setting.withObjectProperty("appliedBy"), head));
-        return setting;
+    private static ObjectNode json(GuestLife guest) {
+        return ApiJson.object()
+                .put("id", guest.path().id())
+                .put("object", guest.toString())
+                .put("destroyed", guest.isDestroyed());
     }
 
-    /** The earlier of {@code until} and the end of the requested page. */
-    private static Optional<Moment> until(ApiRequest request, HistoryReader history)
-            throws IOException {
-        Optional<Moment> until = history.resolve(request.moment("until"));
-        OptionalLong before = request.number("before");
-        if (before.isEmpty()) {
-            return until;
-        }
-        long last = history.view().changeAt(until).orElse(Long.MAX_VALUE);
-        return Optional.of(Moment.after(Math.min(last, before.getAsLong() - 1)));
+    private static ObjectNode forPage(ObjectNode setting, Blame blame, Subject subject) {
+        setting.put("label", blame.label(subject)).put("internal", blame.isInternal());
+        blame.setBy()
+                .ifPresent(
+                        head -> ChangePage.withAuthor(setting.withObjectProperty("change"), head));
+        blame.appliedBy()
+                .ifPresent(head ->
+                        ChangePage.withAuthor(setting.withObjectProperty("appliedBy"), head));
+        return setting;
     }
 
     /** The guest that a request names; empty if it names none. */
@@ -174,17 +164,5 @@ record ViewEndpoints(ApiContext context) {
                     "no guest in the history has the id or name " + Printable.line(word.get()));
         }
         return Optional.of(new Subject.OfGuest(guest.get()));
-    }
-
-    /** A filter of paths lets a moved file pass by either path, and the other may be secret. */
-    private static Change visible(Change change, ApiRequest request) {
-        return change.narrowed(file ->
-                file.paths().stream().allMatch(request::maySee)
-                        ? Optional.of(file)
-                        : Optional.empty());
-    }
-
-    private static ObjectNode withAuthor(ObjectNode json, ChangeHead head) {
-        return head.by().isKnown() ? json.put("author", head.author()) : json;
     }
 }

@@ -166,6 +166,10 @@ class PlantedSecretsIT {
             GET history?limit=1000                                  => storage.cfg
             GET history?edits=true&limit=1000                       => plainGuest2
             GET changes?limit=1000                                  => plainIndented2
+            GET changes?about=100                                   => plainGuest2
+            GET moment?at=PLANTED                                   => following
+            GET versions?limit=1000                                 => plainIndented2
+            GET version?path=storage.cfg                            => plainServer2
             GET blame?guest=100                                     => plainGuest2
             GET blame?guest=101                                     => plainNotes2
             GET blame?guest=102                                     => plainMistyped2

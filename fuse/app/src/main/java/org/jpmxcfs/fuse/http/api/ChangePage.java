@@ -1,0 +1,53 @@
+package org.jpmxcfs.fuse.http.api;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.past.Moment;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reads the changes that the command {@code history} lists, as far as a user may see them. */
+final class ChangePage {
+    private ChangePage() {}
+
+    /** A query for the changes before an entry, or for all without one. */
+    static ChangeQuery before(OptionalLong before, ChangeQuery query, HistoryReader history)
+            throws IOException {
+        if (before.isEmpty()) {
+            return query;
+        }
+        ChangeFilter filter = query.filter();
+        long last = history.view().changeAt(filter.until()).orElse(Long.MAX_VALUE);
+        Moment until = Moment.after(Math.min(last, before.getAsLong() - 1));
+        return query.withFilter(
+                new ChangeFilter(filter.since(), Optional.of(until), filter.by(), filter.path()));
+    }
+
+    /** The newest changes, newest first. */
+    static List<Change> newest(ChangeQuery query, int count, HistoryReader history)
+            throws IOException {
+        List<Change> changes = new ArrayList<>(history.newestChanges(query, count));
+        Collections.reverse(changes);
+        return changes;
+    }
+
+    /** A filter of paths lets a moved file pass by either path, and the other may be secret. */
+    static Change visible(Change change, ApiRequest request) {
+        return change.narrowed(file ->
+                file.paths().stream().allMatch(request::maySee)
+                        ? Optional.of(file)
+                        : Optional.empty());
+    }
+
+    static ObjectNode withAuthor(ObjectNode json, ChangeHead head) {
+        return head.by().isKnown() ? json.put("author", head.author()) : json;
+    }
+}

@@ -1,0 +1,156 @@
+package org.jpmxcfs.fuse.http.api;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.view.ChangeJson;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The versions of a file or directory: one for each change that {@code history PATH} lists. */
+final class PathVersions {
+    /** Changes that are searched for the one that has made a version. They may overlap. */
+    private static final int OVERLAPPING_MAX = 8;
+
+    /** The most changes that count as one removal of a directory. */
+    private static final int REMOVALS_MAX = 1_000;
+
+    private static final int SUMMARY_LINES_MAX = 20;
+
+    private final ApiRequest request;
+    private final HistoryReader history;
+    private final ChangeQuery query;
+
+    /** What a change did at the path. */
+    record Version(Change change) {
+        /** The entry after which the path was as before the change. */
+        long before() {
+            return change.files().stream().mapToLong(ChangedFile::indexBefore).min().orElseThrow();
+        }
+
+        /** The entry after which the path had this version. */
+        long after() {
+            return change.files().stream().mapToLong(ChangedFile::indexAfter).max().orElseThrow();
+        }
+
+        String effect() {
+            if (change.files().stream().allMatch(file -> file.pathAfter().isEmpty())) {
+                return "deleted";
+            }
+            if (change.files().stream().allMatch(file -> file.pathBefore().isEmpty())) {
+                return "created";
+            }
+            return change.files().stream().allMatch(file -> file.paths().size() > 1)
+                    ? "moved"
+                    : "changed";
+        }
+
+        /** Whether the same program went on to delete, as {@code rm -r} does file by file. */
+        boolean isContinuedBy(Version later) {
+            long pauseMillis = later.change.head().timeMillis() - change.head().timeMillis();
+            return effect().equals("deleted")
+                    && change.head().by().equals(later.change.head().by())
+                    && pauseMillis <= TimeUnit.SECONDS.toMillis(HistoryView.PAUSE_SECONDS_MAX);
+        }
+    }
+
+    PathVersions(String path, ApiRequest request, HistoryReader history) {
+        this.request = request;
+        this.history = history;
+        this.query = ChangeQuery.of(new Subject.OfPath(path), ChangeFilter.ALL.of(request::maySee));
+    }
+
+    /** The versions of the changes before an entry, newest first. */
+    List<Version> before(long index, int count) throws IOException {
+        return ChangePage.newest(
+                        ChangePage.before(OptionalLong.of(index), query, history), count, history)
+                .stream()
+                .map(Version::new)
+                .toList();
+    }
+
+    /** The newest version after an entry; empty if no change has led to it. */
+    Optional<Version> at(long index) throws IOException {
+        return around(index).stream().filter(version -> version.after() <= index).findFirst();
+    }
+
+    /** The version that was only partly written after an entry. */
+    Optional<Version> unfinishedAt(long index) throws IOException {
+        return around(index).stream()
+                .filter(version -> version.before() < index && index < version.after())
+                .findFirst();
+    }
+
+    /** A change may go on in other files after it has written this one. */
+    private List<Version> around(long index) throws IOException {
+        long end = history.view().head(index).map(ChangeHead::number).orElse(index);
+        return before(end + 1, OVERLAPPING_MAX);
+    }
+
+    /** The entry before the removal that ends with a version. */
+    long beforeRemoval(Version last) throws IOException {
+        Version first = last;
+        for (Version earlier : before(last.change().head().number(), REMOVALS_MAX)) {
+            if (!earlier.isContinuedBy(first)) {
+                break;
+            }
+            first = earlier;
+        }
+        return first.before();
+    }
+
+    /**
+     * The earliest entry after which the path is as it is now. Unlike the newest entry of the
+     * journal, it stays the same while other files change.
+     */
+    long present() throws IOException {
+        long index = history.start().index();
+        // A change without a row, such as that of a lock, still changes the content.
+        for (List<Change> newest :
+                List.of(
+                        history.newestChanges(query, 1),
+                        history.view().newest(query.includingQuiet(), 1))) {
+            for (Change change : newest) {
+                index =
+                        Math.max(
+                                index,
+                                change.files().isEmpty()
+                                        ? change.head().number()
+                                        : new Version(change).after());
+            }
+        }
+        return index;
+    }
+
+    /** The number of the first change from an entry on; empty if there is none. */
+    OptionalLong following(long index) throws IOException {
+        List<Change> found = new ArrayList<>();
+        history.forEachChange(
+                query.withFilter(ChangeFilter.after(Math.max(0, index - 1), request::maySee)),
+                change -> !found.add(change));
+        return found.stream().mapToLong(change -> change.head().number()).findFirst();
+    }
+
+    ObjectNode json(Version version) {
+        ChangeHead head = version.change().head();
+        ObjectNode json =
+                ChangePage.withAuthor(ChangeJson.of(head), head)
+                        .put("before", version.before())
+                        .put("after", version.after())
+                        .put("effect", version.effect());
+        List<ChangeWords.Line> lines = query.words(ChangePage.visible(version.change(), request));
+        ChangeJson.putSummary(json, lines.stream().limit(SUMMARY_LINES_MAX).toList());
+        return json;
+    }
+}
