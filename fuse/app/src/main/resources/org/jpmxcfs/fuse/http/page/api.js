@@ -1,6 +1,11 @@
-/** Questions and orders to the node that serves this page; openapi.json describes them. */
+/** Requests to the node that serves this page; openapi.json describes them. */
+import { keepPlace } from './login-place.js';
+import { queryOf } from './route.js';
 
 const ROOT = '/api/v1/';
+const NO_ANSWER = 0;
+const UNAUTHORIZED = 401;
+const SERVER_ERROR = 500;
 
 /** Why there is no answer, in a line for people. */
 export class Problem extends Error {
@@ -8,59 +13,64 @@ export class Problem extends Error {
     super(detail);
     this.status = status;
   }
+
+  /** Whether the node, or a proxy before it, has not answered at all. */
+  get isSilence() {
+    return this.status === NO_ANSWER;
+  }
+
+  /** Whether the same request may succeed later. */
+  get isTemporary() {
+    return this.isSilence || this.status >= SERVER_ERROR;
+  }
 }
 
-let csrfToken = '';
-
-/** Who is logged in, and what they may do. */
-export async function session() {
-  const found = await ask('session');
-  csrfToken = found.csrfToken;
-  return found;
+/** Asks for JSON; parameters without a value are left out. */
+export function ask(name, parameters = {}, signal = undefined) {
+  return send(`${name}?${queryOf(parameters)}`, { signal }, response => response.json());
 }
 
-/** Asks for something; parameters without a value are left out. */
-export async function ask(name, parameters = {}, signal = undefined) {
-  return (await get(name, parameters, signal)).json();
+/** Asks for the `text` of a file, and whether a secret in it `isMasked`. */
+export function askText(name, parameters, signal) {
+  const read = async response => ({
+    text: new TextDecoder('utf-8', { ignoreBOM: true }).decode(await response.arrayBuffer()),
+    isMasked: response.headers.has('Jpmxcfs-Masked'),
+  });
+  return send(`${name}?${queryOf(parameters)}`, { signal }, read);
 }
 
-/** The `text` of a file, and whether a secret in it `isMasked`. */
-export async function fileText(parameters, signal) {
-  const response = await get('file', parameters, signal);
-  return { text: await response.text(), isMasked: response.headers.has('Jpmxcfs-Masked') };
-}
-
-/** Has something done. */
-export async function order(name, body) {
-  const headers = { 'Content-Type': 'application/json', 'X-CSRF-Token': csrfToken };
-  const response = await send(name, { method: 'POST', headers, body: JSON.stringify(body) });
-  return response.json();
+/** Sends a request that changes something, or previews a change. */
+export async function order(name, body, signal = undefined) {
+  const headers = { 'Content-Type': 'application/json', ...await csrfHeader(signal) };
+  return send(name, { method: 'POST', headers, body: JSON.stringify(body), signal }, response => response.json());
 }
 
 /** Ends the session. */
 export async function logout() {
-  await send('session', { method: 'DELETE', headers: { 'X-CSRF-Token': csrfToken } });
+  await send('session', { method: 'DELETE', headers: await csrfHeader() }, () => undefined);
 }
 
-function get(name, parameters, signal) {
-  const given = Object.entries(parameters).filter(([, value]) => value ?? false);
-  return send(`${name}?${new URLSearchParams(given)}`, { signal });
+/** A login in another tab replaces the session, so its token is not kept. */
+async function csrfHeader(signal) {
+  return { 'X-CSRF-Token': (await ask('session', {}, signal)).csrfToken };
 }
 
-async function send(address, options) {
+/** Every failure is a `Problem`, also an answer that breaks off. Without a session, the login page opens. */
+async function send(address, options, read) {
   let response;
   try {
     response = await fetch(ROOT + address, options);
-  } catch (cause) {
-    if (cause.name === 'AbortError') {
-      throw cause;
+    if (response.ok) {
+      return await read(response);
     }
-    throw new Problem(0, 'The node does not answer: is its daemon running?');
+  } catch {
+    throw new Problem(NO_ANSWER, 'The node does not answer: is its daemon running?');
   }
-  if (!response.ok) {
-    throw new Problem(response.status, await reasonOf(response));
+  if (response.status === UNAUTHORIZED) {
+    keepPlace(location.hash);
+    location.assign('/login');
   }
-  return response;
+  throw new Problem(response.status, await reasonOf(response));
 }
 
 async function reasonOf(response) {

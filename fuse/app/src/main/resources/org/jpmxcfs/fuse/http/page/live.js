@@ -1,60 +1,43 @@
-/**
- * What happens in the cluster, as it happens. One stream serves the whole page. It goes on after an interruption with
- * the entry behind the last one that was seen.
- *
- * Events: `change` and `log` with what happened as `detail`, `lost` and `found` when the node stops and begins to answer,
- * and `gap` when all that is shown must be asked for again: some changes cannot be told, or questions had no answer.
- */
-import { session } from './api.js';
-import { report } from './parts/notice.js';
+/** Renews the answers of the page when something happens in the cluster. A page that nobody sees asks for nothing. */
+import { redraw, renewAnswers } from './answers.js';
 
 const RETRY_MILLIS = 3_000;
 
-const news = new EventTarget();
-let lastIndex;
+let stream;
+let retry;
 let isLost = false;
 
-/** Calls `listener` with what each event of this type tells, until `signal` is aborted. */
-export function follow(type, listener, signal) {
-  news.addEventListener(type, event => listener(event.detail), { signal });
+/** Whether the stream of events has broken off. */
+export function isStreamLost() {
+  return isLost;
 }
 
-/** Begins with the changes after this entry. */
-export function connect(since) {
-  lastIndex ??= since;
-  const stream = new EventSource(`/api/v1/watch?edits=true&since=${lastIndex}`);
-  stream.onopen = () => tellWhether(false);
-  stream.onerror = () => {
-    tellWhether(true);
-    // The browser tries again by itself, except where the answer was a refusal.
-    if (stream.readyState === EventSource.CLOSED) {
-      session().catch(problem => problem.status === 401 && report(problem)); // it ends with the daemon
-      setTimeout(connect, RETRY_MILLIS);
-    }
-  };
-  stream.addEventListener('change', event => {
-    lastIndex = Number(event.lastEventId);
-    announce('change', JSON.parse(event.data));
-  });
-  stream.addEventListener('log', event => announce('log', JSON.parse(event.data)));
-  stream.addEventListener('gap', event => {
-    const gap = JSON.parse(event.data);
-    lastIndex = Math.max(lastIndex, gap.to);
-    announce('gap', gap);
-  });
+/** Follows the events of the node while the page is seen. */
+export function followEvents() {
+  document.addEventListener('visibilitychange', connect);
+  connect();
 }
 
-function tellWhether(lost) {
-  if (lost !== isLost) {
-    isLost = lost;
-    announce(lost ? 'lost' : 'found');
-    if (!lost) {
-      announce('gap');
-    }
+function connect() {
+  stream?.close();
+  clearTimeout(retry);
+  renewAnswers();
+  if (document.hidden) {
+    return;
   }
+  stream = new EventSource('/api/v1/watch?edits=true');
+  for (const type of ['open', 'change', 'log', 'gap']) {
+    stream.addEventListener(type, renewAnswers);
+  }
+  stream.onopen = () => takeLost(false);
+  stream.onerror = () => {
+    takeLost(true);
+    retry = setTimeout(connect, RETRY_MILLIS); // after a refusal, the browser would not try again
+    stream.close();
+  };
 }
 
-/** Passes an event on to all who follow its type. */
-export function announce(type, detail) {
-  news.dispatchEvent(new CustomEvent(type, { detail }));
+function takeLost(lost) {
+  isLost = lost;
+  redraw();
 }

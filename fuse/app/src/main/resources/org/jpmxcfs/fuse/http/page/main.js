@@ -1,59 +1,48 @@
-/** The frame of the page: who is logged in, which view is open, and whether the node still answers. */
-import { session } from './api.js';
-import { connect } from './live.js';
+/** Draws the page: its frame, and the view that the URL names. */
+import { render } from './lib/lit-html.js';
+import { answerTo, keepDrawing } from './answers.js';
+import { followEvents } from './live.js';
 import { current } from './route.js';
-import { openBanner } from './parts/banner.js';
-import { report } from './parts/notice.js';
-import { openSearch } from './parts/search.js';
-import { openChanges } from './views/changes.js';
-import { openFiles } from './views/files.js';
-import { openGuests } from './views/guests.js';
-import { openNode } from './views/node.js';
-import { openOverview } from './views/overview.js';
+import { banner } from './parts/banner.js';
+import { proposal } from './parts/proposal.js';
+import { revealChosen } from './parts/reveal.js';
+import { searchBox } from './parts/search.js';
+import { changesView } from './views/changes.js';
+import { filesView } from './views/files.js';
+import { guestsView } from './views/guests.js';
+import { nodeView } from './views/node.js';
+import { overviewView } from './views/overview.js';
 
-/** How each view opens; one whose address can say more returns a function that takes each new address. */
-const VIEWS = {
-  overview: openOverview,
-  files: openFiles,
-  changes: openChanges,
-  guests: openGuests,
-  node: openNode,
-};
+const VIEWS = new Map([
+  ['overview', overviewView],
+  ['files', filesView],
+  ['changes', changesView],
+  ['guests', guestsView],
+  ['node', nodeView],
+]);
 
-const content = document.getElementById('content');
-let open = { view: undefined, closing: new AbortController(), turnTo: undefined };
+const byId = id => document.getElementById(id);
 
-function turn() {
+function draw() {
   const route = current();
-  const view = VIEWS[route.view] ? route.view : 'overview';
-  if (view !== open.view) {
-    open.closing.abort();
-    const place = document.createElement('div');
-    place.className = `view ${view}-view`;
-    content.replaceChildren(place);
-    const closing = new AbortController();
-    open = { view, closing, turnTo: VIEWS[view](place, closing.signal) };
-    mark(view);
+  const view = VIEWS.has(route.view) ? route.view : 'overview';
+  const { answer: session } = answerTo('session', {}, { isFixed: true });
+  if (session) {
+    const name = session.cluster || session.node;
+    render(name, byId('cluster'));
+    document.title = `${name} · jpmxcfs`;
   }
-  open.turnTo?.(route);
-}
-
-function mark(view) {
-  for (const link of document.querySelectorAll('nav a')) {
-    link.toggleAttribute('aria-current', link.dataset.view === view);
+  for (const link of document.querySelectorAll('nav a[data-view]')) {
+    link.ariaCurrent = link.dataset.view === view ? 'page' : null;
   }
+  render(banner(), byId('banner'));
+  render(searchBox(), byId('search'));
+  render(VIEWS.get(view)(route), byId('content'));
+  render(proposal(), byId('dialog'));
+  revealChosen();
 }
 
-async function begin() {
-  const { node, cluster, lastIndex } = await session();
-  const name = cluster || node;
-  document.getElementById('cluster').textContent = name;
-  document.title = `${name} · jpmxcfs`;
-  connect(lastIndex);
-}
-
-openBanner(new AbortController().signal);
-addEventListener('hashchange', turn);
-openSearch(document.getElementById('search'));
-begin().catch(report);
-turn();
+// The hash names the view, so a link cannot lead to an element.
+byId('skip').addEventListener('click', () => byId('content').focus());
+keepDrawing(draw);
+followEvents();

@@ -54,6 +54,11 @@ export function counted(count, noun) {
   return `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
+/** A remark of the node as a sentence. */
+export function sentence(text) {
+  return `${text.replace(/^[a-z]+ /, word => word[0].toUpperCase() + word.slice(1))}.`;
+}
+
 /** Bytes: 412 B, 1.2 kB, 31 MB. */
 export function size(bytes) {
   return scaled(bytes, 1000, ['B', 'kB', 'MB', 'GB', 'TB']);

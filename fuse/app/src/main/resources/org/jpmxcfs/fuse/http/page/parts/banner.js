@@ -1,67 +1,35 @@
 /** The banner of all views. It says why they may be out of date: the node does not answer, or does not record. */
-import { html, nothing, render } from '../lib/lit-html.js';
-import { ask } from '../api.js';
-import { announce, follow } from '../live.js';
-import { repeatedly } from '../pace.js';
-import { reasonOf } from './notice.js';
+import { html, nothing } from '../lib/lit-html.js';
+import { answerTo } from '../answers.js';
+import { isStreamLost } from '../live.js';
 
-const LOOK_AGAIN_MILLIS = 3_000;
+const LOOK_AGAIN_MILLIS = 2_000;
 
-/** A request to a host that is off may wait for minutes, and the event stream notices nothing. */
+/** The event stream does not notice a host that is off. */
 const ANSWER_WITHIN_MILLIS = 10_000;
 
-const SILENT = 'This node does not answer.';
-
-const place = document.getElementById('banner');
-const state = { isStreamLost: false, failure: '', whyNotRecording: '' };
-let shownText = '';
+/** The status of the node; see `answerTo`. */
+export function nodeStatus() {
+  return answerTo('status', {}, { everyMillis: LOOK_AGAIN_MILLIS, withinMillis: ANSWER_WITHIN_MILLIS });
+}
 
 /** Whether the node does not answer now. */
 export function isSilent() {
-  return state.isStreamLost || state.failure !== '';
+  return isStreamLost() || nodeStatus().problem !== undefined;
 }
 
-/** Whether the views may lack the newest changes. The event `condition` announces each change of the banner. */
-export function isOutdated() {
-  return shownText !== '';
+/** Why the node does not record; undefined while it does. */
+export function whyNotRecording() {
+  return nodeStatus().answer?.whyNotRecording;
 }
 
-/** Keeps the banner up to date until `signal` is aborted. */
-export function openBanner(signal) {
-  follow('lost', () => take({ isStreamLost: true }), signal);
-  follow('found', () => take({ isStreamLost: false }), signal);
-  repeatedly(look, LOOK_AGAIN_MILLIS, signal);
-}
-
-async function look() {
-  const { failure, whyNotRecording: before } = state;
-  try {
-    const { whyNotRecording = '' } = await ask('status', {}, AbortSignal.timeout(ANSWER_WITHIN_MILLIS));
-    take({ failure: '', whyNotRecording });
-    if (failure || (before && !whyNotRecording)) {
-      announce('gap'); // the lists that have failed meanwhile are read again
-    }
-  } catch (problem) {
-    take({ failure: problem.status ? reasonOf(problem) : SILENT });
-  }
-}
-
-function take(news) {
-  Object.assign(state, news);
-  const [heading, detail] = words();
-  if (heading + detail !== shownText) {
-    shownText = heading + detail;
-    render(heading ? html`<p class="notice"><b>${heading}</b> ${detail}</p>` : nothing, place);
-    announce('condition');
-  }
-}
-
-function words() {
+/** The banner; nothing while the views are up to date. */
+export function banner() {
+  const notice = (heading, detail) => html`<p class="notice"><b>${heading}</b> ${detail}.</p>`;
+  const { problem } = nodeStatus();
   if (isSilent()) {
-    const reason = ['', SILENT].includes(state.failure) ? '' : ` (${state.failure})`;
-    return [SILENT, `The web UI shows the last known state, and goes on when the node answers${reason}.`];
+    const reason = problem && !problem.isSilence ? ` (${problem.message})` : '';
+    return notice('This node does not answer.', `The web UI shows the last known state, and goes on when the node answers${reason}`);
   }
-  return state.whyNotRecording
-    ? ['Nothing is recorded now, so the newest changes may be missing:', `${state.whyNotRecording}.`]
-    : ['', ''];
+  return whyNotRecording() ? notice('Nothing is recorded now, so the newest changes may be missing:', whyNotRecording()) : nothing;
 }

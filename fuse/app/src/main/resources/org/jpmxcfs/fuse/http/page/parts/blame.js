@@ -1,28 +1,25 @@
-/** The settings of a guest, each with the change that set it. */
+/** The settings of a guest or a file, each with the change that set or removed it. */
 import { html } from '../lib/lit-html.js';
-import { address } from '../route.js';
 import { moment } from '../text.js';
 import { signature } from './changes.js';
+import { listed } from './waiting.js';
 
-/** What /blame tells, without snapshots. Each setting leads to its changes. */
-export function blameList(blame) {
-  return html`${(blame.warnings ?? []).map(warning => html`<p class="notice bad">${warning}</p>`)}${settingList(blame)}`;
-}
-
-function settingList({ guest, settings }) {
-  const shown = settings.filter(({ internal }) => !internal);
-  if (!guest || shown.length === 0) {
-    return html`<p class="empty">There are no settings at this moment.</p>`;
-  }
-  return html`
-    <ul class="blame">
-      ${shown.map(({ label, setting, value, change }) => html`
-        <li>
-          <a href=${address('changes', '', { guest: guest.id, setting })}>
-            <b>${label}</b>
-            <code>${value}</code>
-            <span class="who">${change ? html`#${change.index} ${change.changeName}, ${moment(change.timeMillis)}, ${signature(change)}` : 'older than the history'}</span>
-          </a>
-        </li>`)}
-    </ul>`;
+/**
+ * What /blame tells, without snapshots.
+ *
+ * @param addressOf gives the URL of the changes of a setting
+ */
+export function blameList({ settings, removed }, addressOf) {
+  const row = ({ label, setting, value, lastValue, change }) => html`
+    <li class=${value === null ? 'removed' : ''}>
+      <a href=${addressOf(setting)}>
+        <b>${label}</b>
+        <code>${value ?? html`(removed) <del>${lastValue}</del>`}</code>
+        <span class="who">${change ? html`#${change.index} ${change.changeName}, ${moment(change.timeMillis)}, ${signature(change)}` : 'older than the history'}</span>
+      </a>
+    </li>`;
+  return listed(
+    [...settings, ...removed].filter(({ internal }) => !internal),
+    all => html`<ul class="blame">${all.map(row)}</ul>`,
+    'There are no settings at this moment.');
 }

@@ -42,7 +42,7 @@ function differenceAddress({ files, firstIndex, index }) {
 }
 
 /** Whether a path is that of a guest's configuration. */
-export function isGuestPath(path) {
+function isGuestPath(path) {
   return /^nodes\/[^/]+\/(qemu-server|lxc)\/\d+\.conf$/.test(path);
 }
 
@@ -61,26 +61,21 @@ export function guestText(name) {
 /** What stands for the node in entries from before there was a cluster, where no name is known. */
 const NO_NODE = '0';
 
-/** Who made an edit, with what, and on which node; where nobody knows who, only the node. */
-export function author({ by, nodeName }) {
+/** Who made a change of /changes or /blame, and on which node; where nobody knows who, only the node. */
+export function signature({ author, nodeName }) {
   const node = nodeName === NO_NODE ? '' : nodeName;
-  if (!by) {
+  if (!author) {
     return node ? html`<b>${node}</b>` : 'unknown';
   }
-  return html`<b>${by.user}</b>${by.program && ` with ${by.program}`}${node && ` on ${node}`}`;
+  return html`<b>${author}</b>${node && ` on ${node}`}`;
 }
 
-/** Who made a change of /changes or /blame, and on which node. */
-export function signature({ author: name, nodeName }) {
-  return author({ by: name && { user: name }, nodeName });
-}
-
-/** The name of who made an edit, else of the node that it was made on. */
+/** The name of who made a change, else of the node that it was made on. */
 export function person({ by, nodeName }) {
   return by?.user ?? nodeName;
 }
 
-/** An edit in a line of plain text. */
-export function editText(edit) {
-  return `${moment(edit.timeMillis)}, ${person(edit)}`;
+/** The words of a change in a line of plain text. */
+export function summaryText({ summary }) {
+  return summary.map(({ object, what }) => `${object} ${what}`).join('; ');
 }

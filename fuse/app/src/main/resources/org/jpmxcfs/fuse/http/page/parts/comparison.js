@@ -1,44 +1,46 @@
-/** Two moments of a file or directory and what differs between them. Each of the two can be brought back. */
+/** The choice of a version of a file or directory, and what differs between two. */
 import { html, nothing } from '../lib/lit-html.js';
 import { live } from '../lib/directives/live.js';
-import { counted } from '../text.js';
-import { editText } from './changes.js';
+import { counted, moment } from '../text.js';
+import { person } from './changes.js';
 import { diff } from './diff.js';
+import { listed } from './waiting.js';
 
 /**
- * The comparison.
+ * A choice among the versions of /versions, beside the button that brings the chosen one back.
  *
- * @param range the entries `from` and `to`, after which the two moments are
- * @param now the entry after which it is as it is now; undefined where that is not among the edits
- * @param found what /compare tells of them; undefined while it is asked
- * @param on what to do when somebody picks a moment, or wants one back
+ * @param chosen what /version tells of it; it need not be among the listed ones
+ * @param on what to do when somebody would `pick` an entry, or `restore` the version with these words
  */
-export function comparison(edits, range, now, found, on) {
-  return html`
-    <div class="range">
-      ${side('From', range.from, now, edits, index => on.pick({ ...range, from: index }), on.restore)}
-      ${side('To', range.to, now, edits, index => on.pick({ ...range, to: index }), on.restore)}
-    </div>
-    ${found ? differences(found) : nothing}`;
-}
-
-function side(label, index, now, edits, pick, restore) {
-  const isNewest = index >= now;
-  const isListed = edits.some(edit => edit.index === index);
+export function versionChoice(label, { versions, original }, chosen, on) {
+  const options = versions.map(version => ({ index: version.after, text: versionText(version) }));
+  if (original) {
+    options.push({ index: original.index, text: versionText(null) });
+  }
+  const text = chosen.state || chosen.change ? versionText(chosen.change) : 'before it existed';
+  const index = chosen.change?.after ?? (chosen.state && original ? original.index : chosen.index);
+  if (!options.some(option => option.index === index)) {
+    options.push({ index, text });
+  }
   return html`
     <div class="side">
       <label>${label}
-        <select .value=${live(String(index))} @change=${event => pick(Number(event.target.value))}>
-          ${edits.map(edit => html`<option value=${edit.index} ?selected=${edit.index === index}>${editText(edit)}</option>`)}
-          ${isListed ? nothing : html`<option value=${index} selected>${index < edits.at(-1)?.index ? 'before all of these' : `entry ${index}`}</option>`}
+        <select @change=${event => on.pick(Number(event.target.value))}>
+          ${options.map(option => html`<option value=${option.index} .selected=${live(option.index === index)}>${option.text}</option>`)}
         </select>
       </label>
-      <button class="restore" ?disabled=${isNewest} title=${isNewest ? 'This is the newest recorded version' : nothing} @click=${() => restore(index)}>Restore…</button>
+      <button class="restore" ?disabled=${chosen.newest} title=${chosen.newest ? 'This is the newest recorded version' : nothing}
+        @click=${() => on.restore(text)}>Restore…</button>
     </div>`;
 }
 
-function differences({ files, more }) {
+function versionText(change) {
+  return change ? `${moment(change.timeMillis)}, ${person(change)}, #${change.index}` : 'the start of the history';
+}
+
+/** What /compare tells. */
+export function differences({ files, more }) {
   return html`
-    ${files.length ? files.map(diff) : html`<p class="empty">Nothing differs.</p>`}
-    ${more ? html`<p class="empty">${counted(more, 'further file')} differ.</p>` : nothing}`;
+    ${listed(files, all => all.map(diff), 'No content differs.')}
+    ${more ? html`<p class="empty">Not shown: ${counted(more, 'further file')}.</p>` : nothing}`;
 }

@@ -4,10 +4,12 @@ import { counted, size } from '../text.js';
 import { pathText } from './changes.js';
 
 const CONTEXT_LINES = 3;
+const SIGNS = { same: '', removed: '−', added: '+' };
+const ENDINGS = { CRLF: 'ends with CR LF', none: 'no newline at the end' };
 
 /** One difference, as /compare tells it. */
 export function diff(difference) {
-  const { pathBefore, pathAfter, bytesBefore, bytesAfter, binary, hidden, lines } = difference;
+  const { pathBefore, pathAfter, bytesBefore, bytesAfter, whyHidden, lines } = difference;
   const wasMoved = bytesBefore !== null && bytesAfter !== null && pathBefore !== pathAfter;
   return html`
     <figure class="diff">
@@ -16,7 +18,7 @@ export function diff(difference) {
         ${pathText(bytesAfter === null ? pathBefore : pathAfter)}
         <span class="quiet">${sizes(bytesBefore, bytesAfter)}</span>
       </figcaption>
-      ${hidden || binary ? html`<p class="quiet">${hidden ? 'Its lines are not shown.' : 'This is no text.'}</p>` : table(lines)}
+      ${whyHidden ? html`<p class="quiet">${whyHidden}</p>` : table(lines)}
     </figure>`;
 }
 
@@ -35,7 +37,7 @@ function table(lines) {
 function folded(lines) {
   const isNear = new Array(lines.length).fill(false);
   lines.forEach((line, at) => {
-    if (line.kind !== 'same') {
+    if (isDifferent(line) || line.kind === 'skipped') {
       isNear.fill(true, Math.max(0, at - CONTEXT_LINES), at + CONTEXT_LINES + 1);
     }
   });
@@ -59,39 +61,46 @@ function fold(lines) {
 }
 
 function rows(lines) {
-  return html`<tbody>${lines.map((line, at) => row(line, marked(line, partner(lines, at))))}</tbody>`;
+  const others = partners(lines);
+  return html`<tbody>${lines.map(line => row(line, marked(line, others.get(line))))}</tbody>`;
 }
 
 function row(line, text) {
-  const sign = { same: '', removed: '−', added: '+' }[line.kind];
+  if (line.kind === 'skipped') {
+    return html`<tr class="skipped"><td colspan="3">${counted(line.count, 'unchanged line')}</td></tr>`;
+  }
+  const ending = line.ending ? html` <span class="mark">${ENDINGS[line.ending]}</span>` : nothing;
   return html`
     <tr class=${line.kind}>
-      <td class="number">${line.after ?? line.before}</td><td class="sign">${sign}</td><td class="text">${text}</td>
+      <td class="number">${line.after ?? line.before}</td><td class="sign">${SIGNS[line.kind]}</td><td class="text">${text}${ending}</td>
     </tr>`;
 }
 
-/** The line that stands for this one on the other side, where as many were removed as added. */
-function partner(lines, at) {
-  const { kind } = lines[at];
-  if (kind === 'same') {
-    return undefined;
+function isDifferent({ kind }) {
+  return kind === 'removed' || kind === 'added';
+}
+
+/** The text that stands for each line on the other side, where as many were removed as added. */
+function partners(lines) {
+  const others = new Map();
+  let stretch = { removed: [], added: [] };
+  for (const line of [...lines, {}]) {
+    if (isDifferent(line)) {
+      stretch[line.kind].push(line);
+      continue;
+    }
+    const { removed, added } = stretch;
+    if (removed.length === added.length) {
+      removed.forEach((old, at) => others.set(old, added[at].text).set(added[at], old.text));
+    }
+    stretch = { removed: [], added: [] };
   }
-  let start = at;
-  let end = at;
-  while (lines[start - 1] && lines[start - 1].kind !== 'same') {
-    start--;
-  }
-  while (lines[end + 1] && lines[end + 1].kind !== 'same') {
-    end++;
-  }
-  const half = (end + 1 - start) / 2;
-  const other = lines[kind === 'removed' ? at + half : at - half];
-  return other && other.kind !== kind ? other.text : undefined;
+  return others;
 }
 
 /** The text with what differs from the other side marked: all between their common beginning and end. */
 function marked({ text }, other) {
-  if (other === undefined) {
+  if (other === undefined || other === text) {
     return text;
   }
   const shorter = Math.min(text.length, other.length);

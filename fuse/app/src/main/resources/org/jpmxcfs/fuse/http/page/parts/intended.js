@@ -5,6 +5,7 @@ import { address } from '../route.js';
 import { counted, duration } from '../text.js';
 import { pathText } from './changes.js';
 import { report, tell } from './notice.js';
+import { shown } from './waiting.js';
 
 /** The pending trial; nothing if there is none. */
 export function trialCard(trial) {
@@ -52,23 +53,23 @@ export function baselineCard(baseline) {
 }
 
 /** What the configuration names and does not exist; nothing if it is in order. */
-export function findingsCard(findings) {
-  if (!findings?.length) {
-    return nothing;
-  }
+export function findingsCard(check) {
+  const card = content => html`<section class="card findings" aria-label="Findings in the configuration">${content}</section>`;
+  return check.answer?.findings.length || (check.problem && !check.problem.isSilence) ? card(shown(check, findingList)) : nothing;
+}
+
+function findingList({ findings }) {
   const hintCount = findings.filter(({ hint }) => hint).length;
   const counts = [[findings.length - hintCount, 'finding'], [hintCount, 'hint']].filter(([count]) => count > 0);
   return html`
-    <section class="card findings" aria-label="Findings in the configuration">
-      <h2>${counts.map(([count, noun]) => counted(count, noun)).join(' and ')} in the configuration</h2>
-      <ul class="differing">${findings.map(({ place, text, hint }) => html`<li>${hint ? 'Hint: ' : ''}${placeLinks(place)}: ${text}</li>`)}</ul>
-    </section>`;
+    <h2>${counts.map(([count, noun]) => counted(count, noun)).join(' and ')} in the configuration</h2>
+    <ul class="differing">${findings.map(({ place, text, hint }) => html`<li>${hint ? 'Hint: ' : ''}${placeLinks(place)}: ${text}</li>`)}</ul>`;
 }
 
 /** The place of a finding is some guests, or begins with a path. */
 function placeLinks(place) {
   if (/^guests? \d/.test(place)) {
-    return place.split(/(\d+)/).map((part, at) => at % 2 ? html`<a href=${address('changes', '', { guest: part })}>${part}</a>` : part);
+    return place.split(/(\d+)/).map((part, at) => at % 2 ? html`<a href=${address('changes', '', { about: part })}>${part}</a>` : part);
   }
   const [path, within] = place.split(', ');
   return /^[\w./@-]+$/.test(path) ? html`<a href=${address('files', path, { show: within && 'content' })}>${place}</a>` : place;

@@ -1,12 +1,18 @@
 /** Lines of the cluster log. */
 import { html } from '../lib/lit-html.js';
+import { answerTo } from '../answers.js';
 import { clock, moment } from '../text.js';
+import { listed, shown } from './waiting.js';
 
 const WARNING = 4;
 const ERROR = 3;
 
-/** Lines, the newest first. */
-export function logList(lines) {
+/** The newest lines, at most `limit`, below their heading. */
+export function clusterLog(limit) {
+  return html`<h2>Cluster log</h2>${shown(answerTo('log', { limit }), ({ lines }) => listed(lines, logList, 'No lines yet.'))}`;
+}
+
+function logList(lines) {
   return html`
     <ol class="log">
       ${lines.map(({ time, pri, node, tag, msg }) => html`

@@ -1,95 +1,59 @@
-/** The moment at which the tree is shown: a slider over all entries that are kept, or a time. */
-import { html, nothing, render } from '../lib/lit-html.js';
+/** The moment at which the tree is shown: a slider that stops after each change, or a time. */
+import { html, nothing } from '../lib/lit-html.js';
 import { live } from '../lib/directives/live.js';
-import { ask } from '../api.js';
-import { follow } from '../live.js';
-import { oncePerFrame, onceQuiet } from '../pace.js';
-import { address, current, go } from '../route.js';
+import { answerTo, redraw } from '../answers.js';
+import { amend } from '../route.js';
 import { moment } from '../text.js';
-import { isOutdated } from './banner.js';
-import { person } from './changes.js';
-import { editOf } from './edits.js';
-import { report, tell } from './notice.js';
+import { isSilent, whyNotRecording } from './banner.js';
+import { summaryText } from './changes.js';
+import { timeField } from './fields.js';
 
-const QUIET_MILLIS = 120;
+/** The entry that the slider was moved to, and whether forwards, until the node has named the change there. */
+let moved;
 
-/** Opens the slider in `place`; returns a function that shows where an address leads. */
-export function openMoment(place, signal) {
-  const state = { first: 1, last: 1, start: undefined, index: undefined, change: undefined };
-  const draw = oncePerFrame(() => render(bar(state, on), place), signal);
+addEventListener('hashchange', () => (moved = undefined));
 
-  const goTo = index => {
-    const { path } = current();
-    go(address('files', path, { at: index < state.last ? index : undefined }), { replace: true });
-  };
-  const goSoon = onceQuiet(goTo, QUIET_MILLIS, signal);
-  const on = {
-    slide: event => {
-      state.index = Number(event.target.value);
-      goSoon(state.index);
-      draw();
-    },
-    pick: event => {
-      const at = new Date(event.target.value);
-      if (!Number.isNaN(at.getTime())) {
-        ask('tree', { at: at.toISOString(), limit: 1 }, signal).then(({ index, warnings = [] }) => {
-          warnings.forEach(warning => tell(warning, 'bad'));
-          goTo(index);
-        }, report);
-      }
-    },
-    step: count => () => goTo((state.index ?? state.last) + count),
-    now: () => goTo(state.last),
-  };
-
-  ask('status', {}, signal).then(({ journal }) => {
-    const start = Date.now() - journal.ageSeconds * 1000;
-    Object.assign(state, { start, first: journal.firstIndex, last: Math.max(state.last, journal.lastIndex) });
-    draw();
-  }, report);
-  follow('change', change => {
-    state.last = change.index;
-    draw();
-  }, signal);
-  follow('condition', draw, signal);
-
-  return async ({ at }) => {
-    state.index = at && Number(at);
-    state.change = undefined;
-    draw();
-    if (at) {
-      const { changes } = await ask('history', { before: state.index + 1, limit: 1, edits: true }, signal);
-      state.change = changes[0] ?? null;
-      draw();
-    }
-  };
+function goTo(at) {
+  amend({ at, from: undefined, to: undefined, rows: undefined });
 }
 
-function bar({ first, last, start, index, change }, on) {
-  const isPast = index !== undefined;
-  const newest = isOutdated() ? 'Last known state' : 'Now';
+/** The bar for the moment `at` of the URL. */
+export function momentBar(at) {
+  const { answer: { start, last } = {} } = answerTo('moment');
+  const { answer: here } = answerTo('moment', { at });
+  const index = moved?.index ?? Math.min(last, here?.index ?? Number(at));
+  const moveTo = target => {
+    moved = { index: target, isForward: target > index };
+    redraw();
+  };
+  const { answer: there } = moved ? answerTo('moment', { at: moved.index }, { isFixed: true }) : {};
+  if (there) {
+    const stop = moved.isForward ? there.following : there.previous;
+    queueMicrotask(() => goTo(stop < last ? stop : undefined));
+  }
+  const newest = isSilent() || whyNotRecording() ? 'Last known state' : 'Now';
+  const position = Number.isNaN(index) ? last ?? 0 : index;
   return html`
-    <div class="moment ${isPast ? 'past' : ''}">
-      <button @click=${on.step(-1)} ?disabled=${(index ?? last) <= first} aria-label="One entry back">‹</button>
+    <div class="moment ${at ? 'past' : ''}">
+      <button @click=${() => moveTo(index - 1)} ?disabled=${!(index > start?.index)} aria-label="One change back">‹</button>
       <div class="scale">
-        <input type="range" aria-label="The tree as it was" min=${first} max=${last} .value=${live(String(index ?? last))} @input=${on.slide}>
-        <time>${start ? moment(start) : nothing}</time> <span>${newest.toLowerCase()}</span>
+        <input type="range" aria-label="The tree as it was" ?disabled=${!start} min=${start?.index ?? 0} max=${last ?? 0}
+          .value=${live(String(position))} @input=${event => moveTo(Number(event.target.value))}>
+        <time>${start?.timeMillis ? moment(start.timeMillis) : 'start'}</time> <span>${newest.toLowerCase()}</span>
       </div>
-      <button @click=${on.step(1)} ?disabled=${!isPast} aria-label="One entry on">›</button>
-      <output>${isPast ? then(index, start, change) : html`<b>${newest}</b> <span class="quiet">slide to see the tree as it was</span>`}</output>
-      <input type="datetime-local" aria-label="The tree as it was at a time" @change=${on.pick}>
-      ${isPast ? html`<button class="now" @click=${on.now}>Back to ${newest.toLowerCase()}</button>` : nothing}
+      <button @click=${() => moveTo(Math.min(last, index + 1))} ?disabled=${!at || Number.isNaN(index)} aria-label="One change on">›</button>
+      <output>${at ? then(here) : html`<b>${newest}</b> <span class="quiet">slide to see the tree as it was</span>`}</output>
+      <label>At ${timeField('at', /^\d+$/.test(at) ? '' : at, 'start', goTo)}</label>
+      ${at ? html`<button class="now" @click=${() => goTo(undefined)}>Back to ${newest.toLowerCase()}</button>` : nothing}
     </div>`;
 }
 
-/** What is known of a moment: its last change; undefined while that is asked, null before the first one. */
-function then(index, start, change) {
-  if (change === null && start) {
-    return html`<b>${moment(start)}</b> <span class="quiet">where the history begins</span>`;
+/** The last change at a moment. */
+function then(here) {
+  if (!here) {
+    return nothing;
   }
-  if (!change) {
-    return html`<b>Entry ${index}</b>`;
-  }
-  const { timeMillis, word, path } = editOf(change);
-  return html`<b>${moment(timeMillis)}</b> <span class="quiet">${path} ${word} by ${person(change)}</span>`;
+  return here.change
+    ? html`<b>${moment(here.change.timeMillis)}</b> <span class="quiet">${summaryText(here.change)}</span>`
+    : html`<b>Before the first recorded change</b>`;
 }

@@ -1,200 +1,118 @@
-/** What is at one path: its time line, and beside it what an edit did, what differs between two moments, or all of it. */
-import { html, nothing, render } from '../lib/lit-html.js';
-import { ask, fileText } from '../api.js';
-import { follow } from '../live.js';
-import { oncePerFrame, onceQuiet } from '../pace.js';
-import { address, go } from '../route.js';
+/** What is at one path: its time line, and beside it what differs between two versions, or all of one. */
+import { html, nothing } from '../lib/lit-html.js';
+import { answerTo, listOf, redraw } from '../answers.js';
+import { askText } from '../api.js';
+import { address, amend, amended } from '../route.js';
 import { moment, size } from '../text.js';
 import { blameList } from './blame.js';
-import { author, guestText, isGuestPath } from './changes.js';
-import { comparison } from './comparison.js';
-import { editOf } from './edits.js';
-import { reasonOf } from './notice.js';
+import { guestText, pathText, signature } from './changes.js';
+import { differences, versionChoice } from './comparison.js';
 import { proposeRestore } from './restore.js';
-import { reveal } from './reveal.js';
 import { timeline } from './timeline.js';
-import { failed, listed } from './waiting.js';
+import { rowsOf, shown } from './waiting.js';
 
-const PAGE = 200;
-const QUIET_MILLIS = 150;
+const TABS = { difference: 'Difference', content: 'Whole file', blame: 'Blame' };
 
-/** Opens the part in `place`; returns a function that shows where an address leads. */
-export function openPlace(place, signal) {
-  let shown = { route: {}, changes: [], edits: [], isRevealed: false };
-  let asking = new AbortController();
-  signal.addEventListener('abort', () => asking.abort());
-  render(listed(undefined), place);
-  const draw = oncePerFrame(() => {
-    render(page(shown, on), place);
-    const chosen = place.querySelector('.timeline [aria-current]');
-    if (chosen) {
-      reveal(chosen, chosen.closest('.timeline'));
-    }
-  }, signal);
+/** The path whose secrets the user has asked to see. No URL has that: a link must not reveal them. */
+let revealedPath;
 
-  const fail = problem => {
-    const failure = reasonOf(problem);
-    if (failure) {
-      shown.failure = failure;
-      draw();
-    }
-  };
-
-  const turnTo = route => {
-    asking.abort();
-    asking = new AbortController();
-    if (route.path !== shown.route.path || route.at !== shown.route.at || shown.failure) {
-      shown = { route, changes: [], edits: [], isRevealed: false };
-      readAll(asking.signal).catch(fail);
-    } else {
-      shown.route = route;
-      readShown(asking.signal).catch(fail);
-    }
-  };
-  const readAll = async stop => {
-    const { path, at } = shown.route;
-    const before = at && Number(at) + 1; // what came later is not there yet at that moment
-    const [node, { changes, next }] = await Promise.all([whatIsAt(path, at, stop), ask('history', { path, before, limit: PAGE, edits: true }, stop)]);
-    Object.assign(shown, { node, changes, next });
-    await readShown(stop);
-  };
-  const readShown = async stop => {
-    const edits = shown.changes.map(editOf);
-    const range = rangeOf(shown.route, edits);
-    Object.assign(shown, { edits, range, failure: '' });
-    draw();
-    if (!edits.length) {
-      return;
-    }
-    Object.assign(shown, { text: undefined, blame: undefined, comparison: undefined, isMasked: false }, await readDetail(shown, stop));
-    draw();
-  };
-
-  const again = () => readAll(asking.signal).catch(fail);
-  const on = {
-    pick: ({ from, to }) => {
-      const { path, at } = shown.route;
-      go(address('files', path, { at, from: Math.min(from, to), to: Math.max(from, to) }), { replace: true });
-    },
-    restore: index => proposeRestore(shown.route.path, index, momentOf(index, shown.edits), shown.isRevealed),
-    reveal: () => {
-      shown.isRevealed = true;
-      readShown(asking.signal).catch(fail);
-    },
-    more: async () => {
-      const { changes, next } = await ask('history', { path: shown.route.path, before: shown.next, limit: PAGE, edits: true }, signal);
-      Object.assign(shown, { changes: [...shown.changes, ...changes], next });
-      readShown(asking.signal).catch(fail);
-    },
-  };
-  const againSoon = onceQuiet(again, QUIET_MILLIS, signal);
-  follow('change', change => concerns(change, shown.route.path) && againSoon(), signal);
-  follow('gap', again, signal);
-  return turnTo;
-}
-
-/** What the chosen tab shows. */
-async function readDetail({ route: { path, show }, range: { from, to }, isRevealed }, stop) {
-  const withPrivate = String(isRevealed);
-  switch (show) {
-    case 'content':
-      return fileText({ path, at: to, withPrivate }, stop);
-    case 'blame':
-      return { blame: await ask('blame', { path, at: to }, stop) };
-    default: {
-      const compared = await ask('compare', { path, from, to, edits: true, withPrivate }, stop);
-      return { comparison: compared, isMasked: compared.files.some(file => file.masked) };
-    }
+/** What a URL names: `path` in the tree at the moment `at`, and its versions at the moments `from` and `to`. */
+export function place(route) {
+  const { path, at } = route;
+  if (revealedPath !== path) {
+    revealedPath = undefined;
   }
-}
-
-/** The file or directory, now or at a moment; undefined where nothing is. */
-async function whatIsAt(path, at, stop) {
-  try {
-    return (await ask('tree', { path, at, limit: 1 }, stop)).node;
-  } catch (problem) {
-    if (problem.status === 404) {
-      return undefined;
-    }
-    throw problem;
-  }
-}
-
-function concerns({ path, to }, place) {
-  return [path, to].some(name => name === place || name?.startsWith(`${place}/`) || place === '');
-}
-
-/** The two moments that an address means: those that it names, else before and after the edit that led to one. */
-function rangeOf({ at, from, to }, edits) {
-  const moment = Number(to ?? at ?? Infinity);
-  const chosen = edits.findIndex(edit => edit.from < moment);
-  const edit = edits[chosen];
-  return from
-    ? { from: Number(from), to: moment, edit }
-    : { from: edits[chosen + 1]?.index ?? edit?.from, to: edit?.index, edit };
-}
-
-/** When it was as after this entry, in words. */
-function momentOf(index, edits) {
-  const edit = edits.find(other => other.index === index);
-  return edit ? moment(edit.timeMillis) : `entry ${index}`;
-}
-
-function page(shown, on) {
-  const { route, node, edits, next, range, failure } = shown;
+  const { answer: here } = answerTo('version', { path, at });
+  const chosen = answerTo('version', { path, at: route.to ?? at });
+  const list = listOf('versions', { path, at }, { field: 'versions', cursor: 'before', rows: rowsOf(route.rows) });
   return html`
     <header class="place">
-      <h1>${crumbs(route)}${guestText(node?.guestName)}</h1>
-      ${edits.length ? html`<p class="quiet">${state(node, edits[0])}</p>` : nothing}
+      <h1>${crumbs(route)}${guestText(here?.state?.guestName)}</h1>
+      <p class="quiet">${here ? stateText(here) : nothing}</p>
     </header>
-    ${failed(failure)}
-    ${edits.length ? html`
-      <div class="history">
-        ${timeline(edits, route, range.edit, node?.kind === 'directory', next && on.more)}
-        <section class="detail" aria-label="Difference">${detail(shown, on)}</section>
-      </div>` : failure ? nothing : html`<p class="empty">${without(shown)}</p>`}`;
+    ${shown(list, versions => versions.versions.length || versions.original || chosen.answer?.state
+      ? html`
+        <div class="history">
+          ${timeline(versions, chosen.answer)}
+          <section class="detail" aria-label="Version">${shown(chosen, to => detail(route, versions, to))}</section>
+        </div>`
+      : shown(chosen, () => html`<p class="empty">The history has no version of it${at ? ' up to this moment' : ''}.</p>`))}`;
 }
 
 function crumbs({ path, at }) {
   const names = path.split('/').filter(Boolean);
   return html`
     <a href=${address('files', '', { at })}>All files</a>
-    ${names.map((name, place) => html`<span class="quiet">/</span><a href=${address('files', names.slice(0, place + 1).join('/'), { at })}>${name}</a>`)}`;
+    ${names.map((name, count) => html`<span class="quiet">/</span><a href=${address('files', names.slice(0, count + 1).join('/'), { at })}>${name}</a>`)}`;
 }
 
-function state(node, newest) {
-  const what = !node ? 'Not there any more' : node.kind === 'file' ? size(node.size) : 'Directory';
-  return html`${what}, ${newest.word} ${moment(newest.timeMillis)} by ${author(newest)}`;
-}
-
-/** Why there is no time line. */
-function without({ node, route }) {
-  if (!node && route.at) {
-    return 'There was no such file or directory at that moment.';
-  }
-  return node || !route.path
-    ? 'Nothing has changed here for as long as the journal reaches.'
-    : 'There is no such file or directory, and there was none for as long as the journal reaches.';
-}
-
-function detail(shown, on) {
-  const { route, node, range, isMasked } = shown;
-  const tab = (show, name) => html`
-    <a href=${address('files', route.path, { ...range, edit: undefined, at: route.at, show })} aria-current=${show === route.show ? 'true' : nothing}>${name}</a>`;
+function stateText({ path, state, change }) {
+  const what = !state ? 'Does not exist' : state.kind === 'file' ? size(state.size) : 'Directory';
+  const word = state?.kind === 'directory' ? 'last change' : change?.effect;
   return html`
-    ${node?.kind === 'directory' ? nothing : html`
-      <nav class="tabs" aria-label="What is shown">
-        ${tab(undefined, 'Difference')}${tab('content', 'Whole file')}${isGuestPath(route.path) ? tab('blame', 'Blame') : nothing}
-      </nav>`}
-    ${isMasked ? html`<p class="quiet masked">Secrets are hidden here. The log notes who looks at them. <button @click=${on.reveal}>Show them</button></p>` : nothing}
-    ${tabContent(shown, on)}`;
+    ${what}${state && state.path !== path ? html`, at ${pathText(state.path)}` : nothing}${change
+      ? html`, ${word} ${moment(change.timeMillis)} by ${signature(change)}`
+      : nothing}`;
 }
 
-function tabContent({ route, edits, range, text, blame, comparison: compared }, on) {
-  if (blame) {
-    return blameList(blame);
+function detail(route, versions, to) {
+  const { path } = route;
+  const earlier = route.from ?? to.previous;
+  const from = earlier === undefined ? {} : answerTo('version', { path, at: earlier });
+  const isDirectory = (to.state ?? from.answer?.state)?.kind === 'directory';
+  const asked = Object.hasOwn(TABS, route.show) ? route.show : earlier === undefined ? 'content' : 'difference';
+  const show = isDirectory ? 'difference' : asked;
+  const withPrivate = revealedPath === path;
+  // A time is passed on as it was given, because only a time can lie in a gap of the history.
+  const choice = (label, version, at, pick) => versionChoice(label, versions, version, {
+    pick,
+    restore: when => proposeRestore(path, at ?? version.index, when, withPrivate),
+  });
+  const tabs = Object.entries(TABS).map(([name, text]) => html`
+    <a href=${amended({ show: name })} aria-current=${name === show ? 'true' : nothing}>${text}</a>`);
+  const frame = (choices, content) => html`
+    ${isDirectory ? nothing : html`<nav class="tabs" aria-label="What is shown">${tabs}</nav>`}
+    <div class="range">${choices}</div>
+    ${content}`;
+  if (show !== 'difference' || earlier === undefined) {
+    const version = choice('Version', to, route.to ?? route.at, index => amend({ from: undefined, to: index }));
+    const only = { content: () => wholeFile(to, withPrivate), blame: () => blame(to), difference: () => html`<p class="empty">There is no earlier version.</p>` };
+    return frame(version, only[show]());
   }
-  return text === undefined
-    ? comparison(edits, range, route.at ? undefined : edits[0].index, compared, on)
-    : html`<pre class="content" tabindex="0">${text}</pre>`;
+  const between = (one, other) => amend({ from: Math.min(one, other), to: Math.max(one, other) });
+  return shown(from, start => frame(
+    [
+      choice('From', start, route.from, index => between(index, to.index)),
+      choice('To', to, route.to ?? route.at, index => between(start.index, index)),
+    ],
+    shown(
+      answerTo('compare', { path, from: start.index, to: to.index, edits: true, withPrivate }, { isFixed: true }),
+      compared => html`${masked(compared.files.some(file => file.masked), path)}${differences(compared)}`)));
+}
+
+function wholeFile({ path, index, state }, withPrivate) {
+  if (!state || state.redacted || state.binary) {
+    const reason = state?.redacted ? 'This content was removed from the history.' : 'This is no text.';
+    return html`<p class="empty">${state ? reason : 'The file does not exist at this moment. Choose an earlier version.'}</p>`;
+  }
+  return shown(
+    answerTo('file', { path, at: index, withPrivate }, { isFixed: true, read: askText }),
+    ({ text, isMasked }) => html`${masked(isMasked, path)}<pre class="content" tabindex="0">${text}</pre>`);
+}
+
+function blame({ path, index, newest }) {
+  const until = newest ? undefined : index;
+  return shown(
+    answerTo('blame', { path, at: index }, { isFixed: true }),
+    answer => blameList(answer, setting => address('changes', '', { about: answer.guest?.id ?? path, setting, until })));
+}
+
+function masked(isMasked, path) {
+  const reveal = () => {
+    revealedPath = path;
+    redraw();
+  };
+  return isMasked
+    ? html`<p class="quiet masked">Secrets are hidden here. The log notes who looks at them. <button @click=${reveal}>Show them</button></p>`
+    : nothing;
 }

@@ -20,14 +20,31 @@ function loneValue(plot, line) {
   return known.length === 1 ? known : null;
 }
 
-/**
- * Puts a plot into `place`, which gives it its width.
- *
- * @param names names of the lines
- * @param unit turns a value into text
- * @return takes new data: times in seconds, then the values of each line
- */
-export function openPlot(place, names, unit, signal) {
+/** The element `line-plot`. Its `unit` turns a value into text; its `data` are times in seconds, then the values of each line. */
+class LinePlot extends HTMLElement {
+  #data;
+  #plot;
+  #closing;
+
+  set data(data) {
+    this.#data = data;
+    this.#plot?.setData(data);
+  }
+
+  connectedCallback() {
+    this.#closing = new AbortController();
+    this.#plot = openPlot(this, this.#data, this.unit, this.#closing.signal);
+  }
+
+  disconnectedCallback() {
+    this.#closing.abort();
+  }
+}
+
+customElements.define('line-plot', LinePlot);
+
+/** Puts a plot into `place`, which gives it its width. */
+function openPlot(place, data, unit, signal) {
   const colour = name => () => getComputedStyle(place).getPropertyValue(name);
   const axis = { stroke: colour('--axis'), grid: { stroke: colour('--grid'), width: 1 }, ticks: { show: false }, font: '11px sans-serif' };
   const options = {
@@ -40,9 +57,9 @@ export function openPlot(place, names, unit, signal) {
       { ...axis, size: 28, space: 70, values: (_, times) => times.map(time => clock(time * 1000).slice(0, 5)) },
       { ...axis, size: 58, space: 32, incrs: STEPS, values: (_, values) => values.map(unit) },
     ],
-    series: [{}, ...names.map((label, at) => ({ label, stroke: colour(COLOURS[at % COLOURS.length]), width: 1.5, points: { show: false, filter: loneValue }, spanGaps: true }))],
+    series: [{}, ...data.slice(1).map((_, at) => ({ stroke: colour(COLOURS[at % COLOURS.length]), width: 1.5, points: { show: false, filter: loneValue }, spanGaps: true }))],
   };
-  const plot = new uPlot(options, [[], ...names.map(() => [])], place);
+  const plot = new uPlot(options, data, place);
   const resizing = new ResizeObserver(() => plot.setSize({ width: place.clientWidth, height: HEIGHT }));
   resizing.observe(place);
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => plot.redraw(), { signal });
@@ -50,5 +67,5 @@ export function openPlot(place, names, unit, signal) {
     resizing.disconnect();
     plot.destroy();
   });
-  return data => plot.setData(data);
+  return plot;
 }

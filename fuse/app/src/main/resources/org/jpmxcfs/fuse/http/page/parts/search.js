@@ -1,83 +1,69 @@
 /** The search box: any file or directory of the tree by a part of its path, or of the name of its guest. `/` leads to it from anywhere. */
-import { html, nothing, render } from '../lib/lit-html.js';
-import { ask } from '../api.js';
-import { onceQuiet } from '../pace.js';
-import { address, go } from '../route.js';
+import { html, nothing } from '../lib/lit-html.js';
+import { live } from '../lib/directives/live.js';
+import { answerTo, redraw } from '../answers.js';
+import { address } from '../route.js';
+import { number } from '../text.js';
 import { pathText } from './changes.js';
-import { report } from './notice.js';
+import { shown } from './waiting.js';
 
 const FOUND_MAX = 12;
-const QUIET_MILLIS = 80;
+const CLOSED = { text: '', chosen: 0, isEntered: false };
 
-/** Puts the search box into `place`. */
-export function openSearch(place) {
-  const always = new AbortController().signal;
-  const state = { text: '', found: [], chosen: 0, isOpen: false };
-  let asking = new AbortController();
-  const draw = () => render(box(state, on), place);
+let state = CLOSED;
 
-  const find = onceQuiet(async () => {
-    asking.abort();
-    asking = new AbortController();
-    try {
-      const { entries } = await ask('tree', { search: state.text, limit: FOUND_MAX }, asking.signal);
-      Object.assign(state, { found: entries, chosen: 0, isOpen: true });
-      draw();
-    } catch (problem) {
-      report(problem);
-    }
-  }, QUIET_MILLIS, always);
+addEventListener('hashchange', () => take(CLOSED));
+addEventListener('keydown', event => {
+  if (event.key === '/' && !event.target.closest('input, select, textarea, dialog')) {
+    event.preventDefault();
+    document.querySelector('#search input').focus();
+  }
+});
 
-  const close = () => {
-    state.isOpen = false;
-    draw();
-  };
-  const choose = entry => {
-    if (entry) {
-      close();
-      go(address('files', entry.path));
-      document.getElementById('content').focus();
-    }
-  };
-  const on = {
-    input: event => {
-      state.text = event.target.value.trim();
-      return state.text ? find() : close();
-    },
-    keydown: event => {
-      const { found, chosen } = state;
-      const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-      if (step && found.length) {
-        event.preventDefault();
-        state.chosen = (chosen + step + found.length) % found.length;
-        draw();
-      } else if (event.key === 'Enter' && state.isOpen) {
-        choose(found[chosen]);
-      } else if (event.key === 'Escape') {
-        close();
-      }
-    },
-    blur: close,
-    choose,
-  };
-  addEventListener('keydown', event => {
-    if (event.key === '/' && !event.target.closest('input, select, textarea, dialog')) {
-      event.preventDefault();
-      place.querySelector('input').select();
-    }
-  });
-  draw();
+function take(news) {
+  state = { ...state, ...news };
+  redraw();
 }
 
-function box({ text, found, chosen, isOpen }, on) {
+function choose(entry) {
+  location.hash = address('files', entry.path);
+  document.getElementById('content').focus();
+  take(CLOSED);
+}
+
+function onKey(event, count) {
+  const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+  if (step && count) {
+    event.preventDefault();
+    take({ chosen: (state.chosen + step + count) % count });
+  } else if (event.key === 'Enter') {
+    take({ isEntered: true }); // it applies to the answer for the whole text, which may not be there yet
+  }
+}
+
+/** The box, with the hits for its text. */
+export function searchBox() {
+  const text = state.text.trim();
+  const found = text ? answerTo('find', { text, limit: FOUND_MAX }, { isFixed: true }) : undefined;
+  const entries = found?.answer?.entries ?? [];
+  if (state.isEntered && entries.length) {
+    choose(entries[state.chosen]);
+  }
   return html`
     <input type="search" role="combobox" placeholder="Find a file or guest" aria-label="Find a file or guest" autocomplete="off"
-      aria-expanded=${isOpen} aria-controls="found" aria-activedescendant=${isOpen && found.length ? `found-${chosen}` : nothing}
-      @input=${on.input} @keydown=${on.keydown} @blur=${on.blur}>
+      aria-expanded=${found !== undefined} aria-controls="found" aria-activedescendant=${entries.length ? `found-${state.chosen}` : nothing}
+      .value=${live(state.text)} @input=${event => take({ ...CLOSED, text: event.target.value })}
+      @keydown=${event => onKey(event, entries.length)} @blur=${() => take(CLOSED)}>
     <kbd>/</kbd>
-    <ul id="found" role="listbox" aria-label="Found" ?hidden=${!isOpen}>
-      ${found.map((entry, at) => html`
-        <li id="found-${at}" role="option" aria-selected=${at === chosen} @mousedown=${() => on.choose(entry)}>${pathText(entry.path, entry.guestName)}</li>`)}
-      ${found.length ? nothing : html`<li class="empty">No path or guest contains “${text}”.</li>`}
-    </ul>`;
+    <div id="found" ?hidden=${!found}>${found ? shown(found, answer => hits(answer, text)) : nothing}</div>`;
+}
+
+function hits({ entries, more }, text) {
+  return html`
+    <ul role="listbox" aria-label="Found">
+      ${entries.map((entry, at) => html`
+        <li id="found-${at}" role="option" aria-selected=${at === state.chosen} @mousedown=${() => choose(entry)}>${pathText(entry.path, entry.guestName)}</li>`)}
+    </ul>
+    ${entries.length ? nothing : html`<p class="empty">No path or guest contains “${text}”.</p>`}
+    ${more ? html`<p class="empty">${number(more)} more: go on typing.</p>` : nothing}`;
 }

@@ -1,29 +1,28 @@
-/** The edits of one file or directory, the newest first; choosing one shows what it did. */
+/** The versions of one file or directory, the newest first; choosing one shows what its change did. */
 import { html, nothing } from '../lib/lit-html.js';
-import { address } from '../route.js';
+import { amend, amended } from '../route.js';
 import { clock, day } from '../text.js';
-import { author, guestText } from './changes.js';
+import { signature, summaryText } from './changes.js';
+import { moreButton } from './waiting.js';
 
 /**
- * The time line of what is at an address.
+ * The time line of what /versions tells.
  *
- * @param chosen the edit that is shown
- * @param isDirectory whether the edits are of different files
- * @param more reads older ones; null where there are none
+ * @param chosen what /version tells of the version that is shown; undefined while that is asked
  */
-export function timeline(edits, route, chosen, isDirectory, more) {
+export function timeline({ versions, original, next }, chosen) {
+  const link = (to, isChosen, content) => html`
+    <li><a href=${amended({ from: undefined, to })} aria-current=${isChosen ? 'true' : nothing}>${content}</a></li>`;
   return html`
     <ol class="timeline" aria-label="Time line" @keydown=${onKey}>
-      ${edits.map((edit, at) => html`
-        ${day(edit.timeMillis) === day(edits[at - 1]?.timeMillis) ? nothing : html`<li class="day">${day(edit.timeMillis)}</li>`}
-        <li>
-          <a href=${address('files', route.path, { at: route.at, show: route.show, to: edit.index })} aria-current=${edit === chosen ? 'true' : nothing}>
-            <span class="mark ${edit.word}">${edit.word}</span> <time>${clock(edit.timeMillis)}</time>
-            ${isDirectory ? html`<b class="name" title=${edit.path}>${edit.path.slice(edit.path.lastIndexOf('/') + 1)}${guestText(edit.guestName)}</b>` : nothing}
-            <span class="who">${author(edit)}</span>
-          </a>
-        </li>`)}
-      ${more ? html`<li><button class="more" @click=${more}>Older</button></li>` : nothing}
+      ${versions.map((version, at) => html`
+        ${at > 0 && day(version.timeMillis) === day(versions[at - 1].timeMillis) ? nothing : html`<li class="day">${day(version.timeMillis)}</li>`}
+        ${link(version.after, version.index === chosen?.change?.index, html`
+          <span class="mark ${version.effect}">${version.effect}</span> <time>${clock(version.timeMillis)}</time>
+          <span class="name" title=${summaryText(version)}>${summaryText(version)}</span>
+          <span class="who">${signature(version)} #${version.index} ${version.changeName}</span>`)}`)}
+      ${original ? link(original.index, chosen?.change === null, html`<span class="mark">original</span> <span class="who">older than the history</span>`) : nothing}
+      ${next ? html`<li>${moreButton(next, versions, 'Older', rows => amend({ rows }))}</li>` : nothing}
     </ol>`;
 }
 

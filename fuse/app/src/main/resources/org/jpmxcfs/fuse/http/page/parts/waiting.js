@@ -1,28 +1,44 @@
-/** Lists that are not there yet, lists that cannot be read, and lists of nothing. */
+/** What all answers of the node have in common: they take time, fail, warn, and have further pages. */
 import { html, nothing } from '../lib/lit-html.js';
-import { reasonOf } from './notice.js';
+import { PAGE } from '../answers.js';
+import { sentence } from '../text.js';
+import { isSilent, whyNotRecording } from './banner.js';
 
 /**
- * What `show` makes of a list; else why there is nothing to see.
+ * What `show` makes of an answer, below its warnings; else why there is nothing to see.
  *
- * @param failure why the last reading has failed; the list of an earlier one stays below that reason
+ * @param question see `answerTo`
  */
-export function listed(list, show, none, failure) {
-  if (failure) {
-    return html`${failed(failure)}${list?.length ? show(list) : nothing}`;
+export function shown({ answer, problem }, show) {
+  const isInBanner = problem?.isSilence && isSilent();
+  const failure = problem && !isInBanner ? failed(problem) : nothing;
+  if (answer === undefined || (problem && !problem.isTemporary)) {
+    return failure === nothing ? html`<p class="empty waiting">Waiting for the node…</p>` : failure;
   }
-  if (!list) {
-    return html`<p class="empty waiting">Reading the journal…</p>`;
-  }
+  return html`${failure}${warnings(answer.warnings)}${show(answer)}`;
+}
+
+function failed({ isTemporary, message }) {
+  return html`<p class="failure">${isTemporary ? `This cannot be read now: ${message}` : message}</p>`;
+}
+
+/** Warnings of the node, without that of the banner. */
+function warnings(all = []) {
+  const reason = whyNotRecording();
+  return all.filter(text => !reason || !text.includes(reason)).map(text => html`<p class="notice warning">${sentence(text)}</p>`);
+}
+
+/** What `show` makes of a list; a sentence if it is empty. */
+export function listed(list, show, none) {
   return list.length ? show(list) : html`<p class="empty">${none}</p>`;
 }
 
-/** Why something cannot be read; nothing without a failure. */
-export function failed(failure) {
-  return failure ? html`<p class="failure">This cannot be read now: ${failure}</p>` : nothing;
+/** The number of rows that a value of the URL asks for. */
+export function rowsOf(value) {
+  return /^[1-9]\d*$/.test(value) ? Number(value) : PAGE;
 }
 
-/** The fields of an answer, and a field `name` with the reason if there is no answer. */
-export function withFailure(name, asking) {
-  return asking.then(found => ({ ...found, [name]: '' }), problem => ({ [name]: reasonOf(problem) }));
+/** The button below a list that has a `next` page. It passes the new number of rows to `extend`. */
+export function moreButton(next, list, label, extend) {
+  return next ? html`<button class="more" @click=${() => extend(list.length + PAGE)}>${label}</button>` : nothing;
 }

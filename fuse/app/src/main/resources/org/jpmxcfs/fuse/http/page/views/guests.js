@@ -1,72 +1,55 @@
 /** Guests by the node that they are on, and their moves. */
-import { html, nothing, render } from '../lib/lit-html.js';
-import { ask } from '../api.js';
-import { follow } from '../live.js';
-import { oncePerFrame, onceQuiet } from '../pace.js';
-import { address } from '../route.js';
+import { html } from '../lib/lit-html.js';
+import { answerTo, listOf } from '../answers.js';
+import { address, amend } from '../route.js';
 import { counted, moment, number } from '../text.js';
 import { guestText, person } from '../parts/changes.js';
-import { report } from '../parts/notice.js';
-import { failed, listed, withFailure } from '../parts/waiting.js';
+import { textField } from '../parts/fields.js';
+import { listed, moreButton, rowsOf, shown } from '../parts/waiting.js';
 
 const GUEST_KINDS = { qemu: 'VM', lxc: 'container' };
-const PAGE = 200;
-const MOVES_SHOWN = 50;
-const QUIET_MILLIS = 150;
 
-/** Opens the guests in `place`; they follow what happens until `signal` is aborted. */
-export function openGuests(place, signal) {
-  const known = { total: undefined, nodes: [], guests: [], next: null, moves: undefined, node: undefined, search: '' };
-  const draw = oncePerFrame(() => render(page(known, on), place), signal);
-  const take = found => {
-    Object.assign(known, found);
-    draw();
-  };
-  const asked = more => ask('guests', { node: known.node, search: known.search, limit: PAGE, ...more }, signal);
-  const read = () => {
-    withFailure('failure', asked()).then(take);
-    withFailure('movesFailure', ask('guests/moves', { limit: MOVES_SHOWN }, signal).then(({ moves }) => ({ moves }))).then(take);
-  };
-  const readSoon = onceQuiet(read, QUIET_MILLIS, signal);
-  const on = {
-    more: () => asked({ after: known.next }).then(({ guests, next }) => take({ guests: [...known.guests, ...guests], next }), report),
-    node: name => {
-      known.node = name === known.node ? undefined : name;
-      read();
-    },
-    search: event => {
-      known.search = event.target.value.trim();
-      readSoon();
-    },
-  };
-
-  follow('change', ({ path }) => path.endsWith('.conf') && readSoon(), signal);
-  follow('gap', read, signal);
-  read();
-}
-
-function page({ total, nodes, guests, next, failure, moves, movesFailure, node }, on) {
+/** The view for a URL. */
+export function guestsView({ node, search, rows, moves }) {
+  const { answer: all } = answerTo('guests', { limit: 1 });
+  const found = listOf('guests', { node, search: search?.trim() }, { field: 'guests', cursor: 'after', rows: rowsOf(rows) });
+  const moved = listOf('guests/moves', {}, { field: 'moves', cursor: 'before', rows: rowsOf(moves) });
   return html`
-    <div class="columns">
+    <div class="view guests-view columns">
       <section class="card">
-        <h1>${total === undefined ? 'Guests' : counted(total, 'guest')}</h1>
+        <h1>${all ? counted(all.total, 'guest') : 'Guests'}</h1>
         <div class="filters">
-          ${nodes.map(({ name, guests: count }) => html`
-            <button aria-pressed=${name === node} @click=${() => on.node(name)}>${name} <b>${number(count)}</b></button>`)}
-          <input type="search" placeholder="Name or number" aria-label="Name or number of a guest" @input=${on.search}>
+          ${nodeButtons(all?.nodes ?? [], node)}
+          <label>Guest ${textField('search', search, 'name or number', text => amend({ search: text, rows: undefined }))}</label>
         </div>
-        ${failed(failure)}
-        <ul class="guests">
-          ${guests.map(guest => html`
-            <li><a href=${address('files', guest.path)}><b>${guest.id}</b>${guestText(guest.name)} <span class="quiet">${GUEST_KINDS[guest.type] ?? guest.type} on ${guest.node}</span></a></li>`)}
-        </ul>
-        ${next ? html`<button class="more" @click=${on.more}>More</button>` : nothing}
+        ${shown(found, ({ guests, next }) => html`
+          ${listed(guests, guestList, node || search ? 'No guest matches.' : 'There are no guests.')}
+          ${moreButton(next, guests, 'More', count => amend({ rows: count }))}`)}
       </section>
       <section class="card">
         <h2>Moves</h2>
-        ${listed(moves, all => html`<ol class="moves">${all.map(move)}</ol>`, 'No move of a guest is recorded.', movesFailure)}
+        ${shown(moved, ({ moves: list, next }) => html`
+          ${listed(list, () => html`<ol class="moves">${list.map(move)}</ol>`, 'No move of a guest is recorded.')}
+          ${moreButton(next, list, 'Older', count => amend({ moves: count }))}`)}
       </section>
     </div>`;
+}
+
+/** The chosen node has a button also without guests. */
+function nodeButtons(nodes, chosen) {
+  const counts = new Map(nodes.map(({ name, guests }) => [name, guests]));
+  const names = [...new Set([...counts.keys(), chosen])].filter(Boolean).sort();
+  return names.map(name => html`
+    <button aria-pressed=${name === chosen} @click=${() => amend({ node: name === chosen ? undefined : name, rows: undefined })}
+      >${name} <b>${number(counts.get(name) ?? 0)}</b></button>`);
+}
+
+function guestList(guests) {
+  return html`
+    <ul class="guests">
+      ${guests.map(guest => html`
+        <li><a href=${address('files', guest.path)}><b>${guest.id}</b>${guestText(guest.name)} <span class="quiet">${GUEST_KINDS[guest.type] ?? guest.type} on ${guest.node}</span></a></li>`)}
+    </ul>`;
 }
 
 function move({ guest, from, to, change }) {

@@ -1,28 +1,33 @@
 /** The node that serves this page: what it writes, how long changes take, how far the members are. */
-import { html, render } from '../lib/lit-html.js';
+import { html } from '../lib/lit-html.js';
+import { repeat } from '../lib/directives/repeat.js';
+import { answerTo } from '../answers.js';
 import { ask, logout } from '../api.js';
-import { repeatedly } from '../pace.js';
 import { duration, micros, moment, number, size } from '../text.js';
+import { nodeStatus } from '../parts/banner.js';
 import { report } from '../parts/notice.js';
+import { shown } from '../parts/waiting.js';
 
 const LOOK_AGAIN_MILLIS = 10_000;
 
-/** Opens the node in `place`; it is kept up to date until `signal` is aborted. */
-export function openNode(place, signal) {
-  render(html`<section class="card"></section><div class="plots"></div>`, place);
-  const [facts, plots] = place.children;
-  let fill;
-  repeatedly(async () => {
-    const [status, { intervalMillis, samples }] = await Promise.all([ask('status', {}, signal), ask('samples', {}, signal)]);
-    render(summary(status), facts);
-    if (samples.length) {
-      fill ??= await openPlots(plots, samples.at(-1).members, intervalMillis / 1000, signal);
-      fill(samples);
-    }
-  }, LOOK_AGAIN_MILLIS, signal);
+/** The view. */
+export function nodeView() {
+  const status = nodeStatus();
+  const read = async (...request) => {
+    await import('../parts/plot.js').catch(report); // the library is large, and needed in this view only
+    return ask(...request);
+  };
+  return html`
+    <div class="view node-view">
+      <section class="card">
+        <h1>${status.answer?.node ?? 'Node'} <button @click=${leave}>Log out</button></h1>
+        ${shown(status, summary)}
+      </section>
+      <div class="plots">${shown(answerTo('samples', {}, { everyMillis: LOOK_AGAIN_MILLIS, key: 'plots', read }), plots)}</div>
+    </div>`;
 }
 
-function summary({ node, mountPoint, dataDir, startTime, version, journal, database, tree }) {
+function summary({ mountPoint, dataDir, startTime, version, journal, database, tree }) {
   const facts = {
     'Serves since': `${moment(startTime * 1000)}, ${duration(Date.now() - startTime * 1000)}`,
     Mount: mountPoint,
@@ -32,9 +37,7 @@ function summary({ node, mountPoint, dataDir, startTime, version, journal, datab
     Journal: `entries ${number(journal.firstIndex)} to ${number(journal.lastIndex)}`,
     ...written(journal, database),
   };
-  return html`
-    <h1>${node} <button @click=${leave}>Log out</button></h1>
-    <dl class="facts">${Object.entries(facts).map(([name, fact]) => html`<div><dt>${name}</dt><dd>${fact}</dd></div>`)}</dl>`;
+  return html`<dl class="facts">${Object.entries(facts).map(([name, fact]) => html`<div><dt>${name}</dt><dd>${fact}</dd></div>`)}</dl>`;
 }
 
 /** What goes to the disk in a day; before an hour has passed, what went there so far. */
@@ -48,24 +51,16 @@ function leave() {
   logout().then(() => location.assign('/login'), report);
 }
 
-/** All plots; returns a function that fills them with samples. */
-async function openPlots(place, members, seconds, signal) {
-  const { openPlot } = await import('../parts/plot.js'); // the library is large, and needed on this page only
-  const definitions = plotsOf(members.map(member => member.name), seconds);
-  render(definitions.map(({ title, lines }) => html`
+function plots({ samples, intervalMillis }) {
+  const definitions = samples.length ? plotsOf(samples.at(-1).members.map(member => member.name), intervalMillis / 1000) : [];
+  const times = samples.map(sample => sample.timeMillis / 1000);
+  const valuesOf = value => samples.map((sample, place) => value(sample, samples[place - 1]) ?? null);
+  return repeat(definitions, ({ title, lines }) => [title, ...Object.keys(lines)].join(), ({ title, unit, lines }) => html`
     <section class="card plot">
       <h2>${title}</h2>
       <p class="legend">${Object.keys(lines).map(name => html`<span>${name}</span>`)}</p>
-      <div></div>
-    </section>`), place);
-  const fills = definitions.map(({ unit, lines }, at) => openPlot(place.children[at].lastElementChild, Object.keys(lines), unit, signal));
-  return samples => {
-    const times = samples.map(sample => sample.timeMillis / 1000);
-    definitions.forEach(({ lines }, at) => {
-      const values = Object.values(lines).map(value => samples.map((sample, place) => value(sample, samples[place - 1]) ?? null));
-      fills[at]([times, ...values]);
-    });
-  };
+      <line-plot .unit=${unit} .data=${[times, ...Object.values(lines).map(valuesOf)]}></line-plot>
+    </section>`);
 }
 
 /** What is plotted: for each line its value at a sample, out of that sample and the one before. */
