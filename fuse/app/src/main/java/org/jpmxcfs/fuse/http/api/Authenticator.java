@@ -106,7 +106,7 @@ public final class Authenticator {
                 : Optional.empty();
     }
 
-    /** Opens a session in exchange for an unused login code. */
+    /** Opens a session in exchange for an unused login code. It replaces that of the browser. */
     public Optional<Login> login(WebRequest request, String code) {
         String from = request.client().getHostAddress();
         Optional<Author> asker = codes.remove(code);
@@ -119,6 +119,7 @@ public final class Authenticator {
             return Optional.empty();
         }
         LOG.info("web UI:  root has logged in from {}", from);
+        logout(request);
         String secret = Secret.next(random);
         Session session =
                 new Session(

@@ -48,6 +48,21 @@ class AuthenticatorTest {
     }
 
     @Test
+    void shouldEndTheEarlierSessionOfABrowserOnlyAtAValidLogin() {
+        WebRequest browser = with("cookie", logIn(authenticator).cookie());
+        WebRequest other = with("cookie", logIn(authenticator).cookie());
+        codes.add(Secret.hash("new"), Author.UNKNOWN);
+
+        assertEquals(Optional.empty(), authenticator.login(browser, "old link"));
+        assertTrue(authenticator.admit(browser).isPresent());
+        Authenticator.Login second = authenticator.login(browser, "new").orElseThrow();
+
+        assertEquals(Optional.empty(), authenticator.admit(browser));
+        assertTrue(authenticator.admit(with("cookie", second.cookie())).isPresent());
+        assertTrue(authenticator.admit(other).isPresent());
+    }
+
+    @Test
     void shouldActForTheUserWhoHasAskedForTheLink() {
         codes.add(Secret.hash("code"), new Author(0, 4_711, 1, "jpmxcfs"));
 
