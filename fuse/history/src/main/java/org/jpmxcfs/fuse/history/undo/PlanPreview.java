@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.SettingWords;
@@ -159,7 +160,10 @@ public final class PlanPreview {
                         .filter(setting ->
                                 !Disk.isUnused(setting.name()) || setting.after().isPresent())
                         .toList();
-        add(label, new ObjectChange(key, ObjectChange.Effect.CHANGED, settings));
+        addSettings(
+                label,
+                new ObjectChange(key, ObjectChange.Effect.CHANGED, settings),
+                update.get()::isPending);
         changes.stream()
                 .filter(change -> change.key().isSnapshot())
                 .forEach(change -> add(change.key().toString(), change));
@@ -182,8 +186,14 @@ public final class PlanPreview {
             items.add(new Item(label, isAdded ? "comes back" : "is removed"));
             return;
         }
+        addSettings(label, change, setting -> false);
+    }
+
+    private void addSettings(String label, ObjectChange change, Predicate<String> isPending) {
         for (SettingChange setting : Disclosure.WITHOUT_SECRETS.of(change).settings()) {
-            items.add(new Item(label, SettingWords.inFull(change.key(), setting)));
+            String words = SettingWords.inFull(change.key(), setting);
+            items.add(
+                    new Item(label, words + (isPending.test(setting.name()) ? " (pending)" : "")));
         }
     }
 

@@ -192,6 +192,19 @@ class GuestUndoTest {
     }
 
     @Test
+    void shouldMarkAPendingValueInThePreview() throws IOException {
+        bench.save(ON_A, "cores: 1\nmemory: 4096\n");
+
+        long edit = bench.save(ON_A, "cores: 2\nmemory: 4096\n\n[PENDING]\nmemory: 512\n");
+
+        assertEquals(
+                List.of(
+                        "vm 103 (on a): cores 2 -> 1",
+                        "vm 103 (on a): memory 512 -> 4096 (pending)"),
+                bench.preview(edit));
+    }
+
+    @Test
     void shouldTakeBackAPendingChangeBeforeAndAfterARestart() throws IOException {
         String pending = "memory: 4096\n\n[PENDING]\nmemory: 512\n";
         bench.save(ON_A, "memory: 4096\n");

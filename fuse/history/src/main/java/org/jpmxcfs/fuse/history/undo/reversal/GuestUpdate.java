@@ -163,6 +163,11 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
         return present.changesTo(wanted);
     }
 
+    /** Whether the present or the wanted value of a setting waits for a restart of the guest. */
+    public boolean isPending(String setting) {
+        return present.isPending(setting) || wanted.isPending(setting);
+    }
+
     /**
      * Whether a volume goes from one slot to another. A running guest could have it in both: its
      * removal may stay pending while its attachment does not.
