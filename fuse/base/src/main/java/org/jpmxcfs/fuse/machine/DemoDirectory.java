@@ -43,6 +43,11 @@ public record DemoDirectory(Path path) {
         return runDir().resolve("complete");
     }
 
+    /** Has the port of the web UI, so that a bookmark or a tunnel outlasts a restart. */
+    public Path webPortFile() {
+        return runDir().resolve("web-port");
+    }
+
     /** The parent of the data directories. */
     public Path data() {
         return path.resolve("data");

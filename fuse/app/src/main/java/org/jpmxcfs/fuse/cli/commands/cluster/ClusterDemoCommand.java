@@ -256,7 +256,7 @@ final class ClusterDemoCommand extends PrintingCommand {
           kill -9 $(cat %1$s/%3$s.pid)
           echo three > %1$s/%4$s/refused
           # Restart the killed nodes, which catch up. Then stop all nodes.
-          %5$s cluster demo %1$s
+          %5$s cluster demo %1$s%8$s
           cat %1$s/%2$s/hello
           %5$s cluster demo %1$s --stop
         """
@@ -267,7 +267,8 @@ final class ClusterDemoCommand extends PrintingCommand {
                         others.get(1),
                         program,
                         leader,
-                        sparesLeader ? "a node" : "the leader");
+                        sparesLeader ? "a node" : "the leader",
+                        hasWeb ? " --web" : "");
     }
 
     /** The word that starts this program in a shell. In a clone it is not on the PATH. */

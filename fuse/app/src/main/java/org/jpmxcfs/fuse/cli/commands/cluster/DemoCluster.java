@@ -202,7 +202,8 @@ final class DemoCluster {
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(demo.log(node).toFile()));
         if (wantsWeb && node.equals(WEB_NODE)) {
-            daemon.command().add("--web=127.0.0.1:" + LoopbackPort.free(ports));
+            daemon.command()
+                    .add("--web=127.0.0.1:" + LoopbackPort.keptIn(demo.webPortFile(), ports));
         }
         daemon.environment().remove("NOTIFY_SOCKET"); // it would act as the machine's service
         daemon.environment().put("JPMXCFS_CRASH_DIR", demo.runDir().resolve("crashes").toString());

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jpmxcfs.log.util.UserException;
@@ -29,6 +31,20 @@ public final class LoopbackPort {
         throw new UserException(
                 "no TCP port from %d to %d can be opened on loopback; check the interface with 'ip address show lo'"
                         .formatted(FIRST, END));
+    }
+
+    /**
+     * The port that a file names, if it is still free; otherwise a new one, which the file gets.
+     */
+    static int keptIn(Path file, Collection<Integer> reserved) throws IOException {
+        String kept = Files.exists(file) ? Files.readString(file).strip() : "";
+        int port = kept.matches("\\d{5}") ? Integer.parseInt(kept) : END;
+        if (port < END && !reserved.contains(port) && isFree(port)) {
+            return port;
+        }
+        port = free(reserved);
+        Files.writeString(file, port + "\n");
+        return port;
     }
 
     private static boolean isFree(int port) throws IOException {

@@ -1,11 +1,17 @@
 package org.jpmxcfs.fuse.cli.commands.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.machine.DemoDirectory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,9 +30,21 @@ class ClusterDemoCommandTest {
 
         assertTrue(text.contains(leader + " is the leader"), text);
         assertEquals(first.equals(leader), text.contains("Kill the leader"), text);
+        assertTrue(text.contains("demo /demo" + (hasWeb ? " --web\n" : "\n")), text);
         assertEquals(
                 List.of(killOf(first), killOf(second)),
                 text.lines().filter(line -> line.contains("kill -9")).toList());
+    }
+
+    @Test
+    void shouldKeepThePortOfTheWebUiWhileItIsFree(@TempDir Path dir) throws IOException {
+        Path file = dir.resolve("port");
+        int first = LoopbackPort.keptIn(file, List.of());
+
+        assertEquals(first, LoopbackPort.keptIn(file, List.of()));
+        try (ServerSocket taken = new ServerSocket(first, 1, InetAddress.getLoopbackAddress())) {
+            assertNotEquals(taken.getLocalPort(), LoopbackPort.keptIn(file, List.of()));
+        }
     }
 
     private static String killOf(String node) {
