@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
+import org.jpmxcfs.fuse.proxmox.check.FaultPlace;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
@@ -67,7 +68,11 @@ class UndoRefusalTest {
     private static ConfigFault missingUser(String name) {
         String text = "names user %s, which does not exist".formatted(name);
         return new ConfigFault(
-                FindingCode.DANGLING_REFERENCE, "user.cfg, line 2", text, name, path -> true);
+                FindingCode.DANGLING_REFERENCE,
+                FaultPlace.of("user.cfg", "line 2"),
+                text,
+                name,
+                path -> true);
     }
 
     @Test

@@ -43,7 +43,7 @@ final class BackupCheck {
     private static ConfigFault faultOf(Section job, String storage) {
         return new ConfigFault(
                 FindingCode.STORAGE_WITHOUT_BACKUPS,
-                JOBS + ", " + Printable.name(job.id()),
+                FaultPlace.of(JOBS, Printable.name(job.id())),
                 "uses storage %s, whose content lacks backup, so it fails"
                         .formatted(Printable.name(storage)),
                 job.id() + " " + storage,
@@ -81,7 +81,7 @@ final class BackupCheck {
         return List.of(
                 new ConfigFault(
                         FindingCode.NO_BACKUP,
-                        JOBS,
+                        FaultPlace.of(JOBS),
                         text,
                         unsaved.toString(),
                         ConfigFiles.oneOf(JOBS, CronJob.PATH, UserFile.PATH)

@@ -46,12 +46,13 @@ final class ClusterCheck {
         return check.faults;
     }
 
-    private void add(FindingCode code, String place, String text, Predicate<String> sources) {
-        faults.add(new ConfigFault(code, place, text, place + text, sources.or(CONF::equals)));
+    private void add(FindingCode code, FaultPlace place, String text, Predicate<String> sources) {
+        faults.add(
+                new ConfigFault(code, place, text, place.text() + text, sources.or(CONF::equals)));
     }
 
     private void addOfConf(String text) {
-        add(FindingCode.COROSYNC_CONF, CONF, text, CONF::equals);
+        add(FindingCode.COROSYNC_CONF, FaultPlace.of(CONF), text, CONF::equals);
     }
 
     /** They remain there when a machine gets another name, and Proxmox cannot start them. */
@@ -63,7 +64,7 @@ final class ClusterCheck {
                 faults.add(
                         new ConfigFault(
                                 FindingCode.GUESTS_OF_OTHER_NODE,
-                                Printable.path(GuestPath.NODES + node),
+                                FaultPlace.of(GuestPath.NODES + node),
                                 "has %s, and this node, %s, is in no cluster: move the files into its directory"
                                         .formatted(
                                                 Plural.of(count, "guest"), Printable.name(ownNode)),
@@ -109,7 +110,7 @@ final class ClusterCheck {
             if (!members.remove(node)) {
                 add(
                         FindingCode.NODE_NOT_MEMBER,
-                        Printable.path(GuestPath.NODES + node),
+                        FaultPlace.of(GuestPath.NODES + node),
                         "is no member of the cluster; if it is gone permanently, run 'jpmxcfs node remove %s'"
                                 .formatted(ShellWord.ofTree(node)),
                         ConfigFiles.node(node));
@@ -118,7 +119,7 @@ final class ClusterCheck {
         for (String node : members) {
             add(
                     FindingCode.MEMBER_WITHOUT_DIRECTORY,
-                    CONF,
+                    FaultPlace.of(CONF),
                     "%s has no files in nodes/: Proxmox has not run under this name"
                             .formatted(Printable.name(node)),
                     path -> path.startsWith(GuestPath.NODES));
@@ -132,7 +133,7 @@ final class ClusterCheck {
                     || guest.addresses().contains(witness.address())) {
                 add(
                         FindingCode.WITNESS_IS_GUEST,
-                        "guest " + guest.id(),
+                        FaultPlace.ofGuests(List.of(guest.id())),
                         "seems to be the witness %s, which would be gone with its node: move that to a machine outside the cluster"
                                 .formatted(witness.name()),
                         ConfigFiles.file(guest.path().toString()));

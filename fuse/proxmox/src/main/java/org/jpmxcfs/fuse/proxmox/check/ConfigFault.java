@@ -14,7 +14,15 @@ import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
  * @param dependsOn the files that decide whether it exists; a check of these alone finds it
  */
 public record ConfigFault(
-        FindingCode code, String place, String text, String subject, Predicate<String> dependsOn) {
+        FindingCode code,
+        FaultPlace where,
+        String text,
+        String subject,
+        Predicate<String> dependsOn) {
+    public String place() {
+        return where.text();
+    }
+
     public String identity() {
         return code.code() + " " + subject;
     }
@@ -33,6 +41,6 @@ public record ConfigFault(
     }
 
     public Finding finding() {
-        return new Finding(place, text, code.weight() == FindingCode.Weight.HINT, code.code());
+        return new Finding(place(), text, code.weight() == FindingCode.Weight.HINT, code.code());
     }
 }

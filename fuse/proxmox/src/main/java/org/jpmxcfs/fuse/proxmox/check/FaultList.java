@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.util.Plural;
 
 /** Collects a limited number of faults for each file and code, and counts the rest. */
@@ -38,6 +37,6 @@ final class FaultList {
     private static ConfigFault rest(Group group, int count) {
         String text = "has " + Plural.of(count, "more finding") + " of this kind";
         String subject = ConfigFiles.lastingName(group.file) + " " + text;
-        return new ConfigFault(group.code, Printable.path(group.file), text, subject, path -> true);
+        return new ConfigFault(group.code, FaultPlace.of(group.file), text, subject, path -> true);
     }
 }

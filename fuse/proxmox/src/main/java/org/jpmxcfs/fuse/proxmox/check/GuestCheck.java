@@ -116,7 +116,7 @@ final class GuestCheck {
                 () ->
                         new ConfigFault(
                                 code,
-                                Printable.path(path),
+                                FaultPlace.of(path),
                                 text,
                                 guest.id() + " " + subject,
                                 sources));
@@ -142,12 +142,12 @@ final class GuestCheck {
     }
 
     private void addDuplicate(Possession thing, Set<String> ids) {
-        String place = "guests " + String.join(", ", ids);
+        FaultPlace place = FaultPlace.ofGuests(ids);
         String text = "have the same " + Printable.name(thing.words());
         Predicate<String> sources = ConfigFiles.guests(ids).or(STORAGES::equals);
         faults.add(
-                place,
+                place.text(),
                 thing.code(),
-                () -> new ConfigFault(thing.code(), place, text, place + text, sources));
+                () -> new ConfigFault(thing.code(), place, text, place.text() + text, sources));
     }
 }

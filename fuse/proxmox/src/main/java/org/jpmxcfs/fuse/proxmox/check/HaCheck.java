@@ -100,7 +100,7 @@ final class HaCheck {
                 () ->
                         new ConfigFault(
                                 code,
-                                "guest " + guest.id(),
+                                FaultPlace.ofGuests(List.of(guest.id())),
                                 "HA cannot move it: %s %s".formatted(setting, reason),
                                 guest.id() + " " + setting,
                                 ConfigFiles.file(path).or(GuestContext.FILES::contains)));

@@ -129,7 +129,7 @@ final class ReferenceCheck {
                 "names %s %s, which does not exist".formatted(kind, Printable.name(named.name()));
         String where = mention.part().startsWith("line ") ? "" : mention.part();
         String subject = String.join(" ", ConfigFiles.lastingName(path), where, text);
-        String place = Printable.path(path) + ", " + Printable.name(mention.part());
+        FaultPlace place = FaultPlace.of(path, Printable.name(mention.part()));
         Predicate<String> sources = ConfigFiles.file(path).or(definitionsOf(named));
         return new ConfigFault(code, place, text, subject, sources);
     }

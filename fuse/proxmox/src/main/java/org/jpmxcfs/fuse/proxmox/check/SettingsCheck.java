@@ -128,7 +128,7 @@ final class SettingsCheck {
         holders.forEach((thing, names) -> {
             if (names.size() > 1) {
                 String text = words.formatted(Printable.name(thing));
-                String place = path + ", " + Printable.name(String.join(" and ", names));
+                FaultPlace place = FaultPlace.of(path, Printable.name(String.join(" and ", names)));
                 // It stays the same finding while some of the holders come and go.
                 add(
                         path,
@@ -264,8 +264,8 @@ final class SettingsCheck {
 
     private void add(
             FindingCode code, String path, String section, String text, Predicate<String> sources) {
-        String place = path + ", " + Printable.name(section);
-        add(path, new ConfigFault(code, place, text, place + text, sources));
+        FaultPlace place = FaultPlace.of(path, Printable.name(section));
+        add(path, new ConfigFault(code, place, text, place.text() + text, sources));
     }
 
     private void add(String path, ConfigFault fault) {

@@ -56,7 +56,7 @@ final class SubnetCheck {
     private static ConfigFault faultOf(Section subnet) {
         return new ConfigFault(
                 FindingCode.SUBNET_NOT_IN_IPAM,
-                Subnet.PATH + ", " + Printable.name(subnet.id()),
+                FaultPlace.of(Subnet.PATH, Printable.name(subnet.id())),
                 "has no entry in the IPAM, so guests get no address from it: remove its section, and create it in Proxmox",
                 subnet.id(),
                 ConfigFiles.oneOf(Subnet.PATH, ZONES, JsonReferences.ADDRESSES));

@@ -93,7 +93,7 @@ final class SyntaxCheck {
         if (lines.isEmpty()) {
             lines = List.of(text.split("\n", -1));
         }
-        String place = Printable.path(path) + ", line " + diagnostic.line();
+        FaultPlace place = FaultPlace.of(path, "line " + diagnostic.line());
         String subject = ConfigFiles.lastingName(path) + " " + lines.get(diagnostic.line() - 1);
         String message = Printable.line(diagnostic.message());
         return new ConfigFault(code, place, message, subject, sources());
@@ -101,7 +101,7 @@ final class SyntaxCheck {
 
     void addOfFile(FindingCode code, String reason) {
         String subject = ConfigFiles.lastingName(path);
-        faults.add(new ConfigFault(code, Printable.path(path), reason, subject, sources()));
+        faults.add(new ConfigFault(code, FaultPlace.of(path), reason, subject, sources()));
     }
 
     private Predicate<String> sources() {

@@ -7,11 +7,15 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeListener;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The findings in the present tree, which monitoring asks for each minute. It keeps an {@link
@@ -42,9 +46,22 @@ public final class TreeCheck {
         check = new IncrementalCheck(node);
     }
 
-    /** The findings as JSON. */
-    public byte[] json() {
-        return StatusJson.bytes(ConfigCheck.Findings.of(faults()));
+    /** The findings as JSON, each with the guests and the existing path that its place names. */
+    public synchronized byte[] json() {
+        List<ConfigFault> faults = faults();
+        Tree tree = followed.orElseThrow();
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode findings = json.putArray("findings");
+        for (ConfigFault fault : faults) {
+            ObjectNode finding = StatusJson.tree(fault.finding());
+            fault.where().guests().forEach(finding.putArray("guests")::add);
+            fault.where()
+                    .path()
+                    .filter(path -> tree.find(path) != null)
+                    .ifPresent(path -> finding.put("path", Names.toText(path)));
+            findings.add(finding);
+        }
+        return StatusJson.bytes(json);
     }
 
     /** The present faults. Only the files that have changed since the last call are read. */

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 class ConfigCheckTest {
     private static final String GUEST = "nodes/a/qemu-server/100.conf";
@@ -184,6 +185,40 @@ class ConfigCheckTest {
         // then a storage is not removed without its administrator
         assertEquals(List.of("ha/resources.cfg"), fixes.stream().map(FileEdit::path).toList());
         assertEquals("vm: 7001\n", after(fixes.get(0), tree));
+    }
+
+    @Test
+    void shouldGiveTheGuestsOrTheExistingPathOfEachFinding(@TempDir Path directory)
+            throws Exception {
+        try (StoppedNode node =
+                StoppedNode.open(new DataDirectory(directory), System.err::println)) {
+            // given
+            for (String guest : List.of("100", "101")) {
+                String path = "nodes/a/qemu-server/" + guest + ".conf";
+                node.files().makeDirectoriesAbove(path);
+                node.files().replace(path, Names.toBytes("net0: virtio=BC:24:11:00:00:01\n"));
+            }
+            node.files().replace("storage.cfg", Names.toBytes("dir: aa\n\tnodes gone\n"));
+
+            // when
+            JsonNode json = StatusJson.parse(new TreeCheck(node::tree, "a").json());
+
+            // then
+            assertEquals(
+                    List.of(
+                            "storage.cfg, aa: [] storage.cfg",
+                            "guests 100, 101: [100,101] none",
+                            "jobs.cfg: [] none"),
+                    json.get("findings")
+                            .valueStream()
+                            .map(it ->
+                                    "%s: %s %s"
+                                            .formatted(
+                                                    it.get("place").asString(),
+                                                    it.get("guests"),
+                                                    it.path("path").asString("none")))
+                            .toList());
+        }
     }
 
     @Test
