@@ -108,7 +108,10 @@ export function answerTo(name, parameters = {}, options = {}) {
   return questions.get(key);
 }
 
-/** The same for the first `rows` items of a route with pages. They are in `field`; `cursor` takes the `next` of a page. */
+/**
+ * The same for the first `rows` items of a route with pages. They are in `field`; `cursor` takes the `next` of a page.
+ * While more rows are being read, the answer keeps the earlier ones, and `isGrowing`.
+ */
 export function listOf(name, parameters, { field, cursor, rows = PAGE, ...options }) {
   const read = async (_name, _parameters, signal, count) => {
     let list = { [field]: [] };
@@ -117,11 +120,12 @@ export function listOf(name, parameters, { field, cursor, rows = PAGE, ...option
       const page = await ask(name, { ...parameters, [cursor]: list.next, limit }, signal);
       list = { ...page, ...list, [field]: [...list[field], ...page[field]], next: page.next };
     } while (list.next && list[field].length < count);
-    return list;
+    return { ...list, rows: count };
   };
   const question = answerTo(name, parameters, { ...options, rows, read });
   if (question.rows !== rows) {
     question.rows = rows;
+    question.answer &&= { ...question.answer, isGrowing: true };
     question.renewIn(0);
   }
   return question;

@@ -63,16 +63,15 @@ function findingList({ findings }) {
   const counts = [[findings.length - hintCount, 'finding'], [hintCount, 'hint']].filter(([count]) => count > 0);
   return html`
     <h2>${counts.map(([count, noun]) => counted(count, noun)).join(' and ')} in the configuration</h2>
-    <ul class="differing">${findings.map(({ place, text, hint }) => html`<li>${hint ? 'Hint: ' : ''}${placeLinks(place)}: ${text}</li>`)}</ul>`;
+    <ul class="differing">${findings.map(finding => html`<li>${finding.hint ? 'Hint: ' : ''}${placeLinks(finding)}: ${finding.text}</li>`)}</ul>`;
 }
 
-/** The place of a finding is some guests, or begins with a path. */
-function placeLinks(place) {
-  if (/^guests? \d/.test(place)) {
-    return place.split(/(\d+)/).map((part, at) => at % 2 ? html`<a href=${address('changes', '', { about: part })}>${part}</a>` : part);
+/** The place of a finding leads to its file, or to each of its guests. */
+function placeLinks({ place, path, guests }) {
+  if (path) {
+    return html`<a href=${address('files', path, { show: 'content' })}>${place}</a>`;
   }
-  const [path, within] = place.split(', ');
-  return /^[\w./@-]+$/.test(path) ? html`<a href=${address('files', path, { show: within && 'content' })}>${place}</a>` : place;
+  return place.split(/(\d+)/).map(part => guests.includes(Number(part)) ? html`<a href=${address('changes', '', { about: part })}>${part}</a>` : part);
 }
 
 function fileList(paths, none) {

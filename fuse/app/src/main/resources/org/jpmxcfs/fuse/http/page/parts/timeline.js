@@ -10,7 +10,8 @@ import { moreButton } from './waiting.js';
  *
  * @param chosen what /version tells of the version that is shown; undefined while that is asked
  */
-export function timeline({ versions, original, next }, chosen) {
+export function timeline(list, chosen) {
+  const { versions, original, next } = list;
   const link = (to, isChosen, content) => html`
     <li><a href=${amended({ from: undefined, to })} aria-current=${isChosen ? 'true' : nothing}>${content}</a></li>`;
   return html`
@@ -22,7 +23,7 @@ export function timeline({ versions, original, next }, chosen) {
           <span class="name" title=${summaryText(version)}>${summaryText(version)}</span>
           <span class="who">${signature(version)} #${version.index} ${version.changeName}</span>`)}`)}
       ${original ? link(original.index, chosen?.change === null, html`<span class="mark">original</span> <span class="who">older than the history</span>`) : nothing}
-      ${next ? html`<li>${moreButton(next, versions, 'Older', rows => amend({ rows }))}</li>` : nothing}
+      ${next ? html`<li>${moreButton(list, 'Older', rows => amend({ rows }))}</li>` : nothing}
     </ol>`;
 }
 

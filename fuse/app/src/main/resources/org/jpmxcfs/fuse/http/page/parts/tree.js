@@ -39,11 +39,12 @@ function level(path, at, depth) {
   const options = { field: 'entries', cursor: 'after', rows: opened.get(path), isFixed: /^\d+$/.test(at) };
   const { answer, problem } = listOf('tree', { path, at, numeric: true }, options);
   // The warnings of the moment stand beside the tree.
-  return shown({ answer: answer && { ...answer, warnings: [] }, problem }, ({ entries, next }) => {
+  return shown({ answer: answer && { ...answer, warnings: [] }, problem }, list => {
+    const { entries, next } = list;
     const isFurtherOn = next && parentOf(selected) === path && !entries.some(entry => entry.path === selected);
     return html`
       ${repeat(entries, entry => entry.path, (entry, place) => item(entry, at, depth, depth === 1 && place === 0))}
-      ${next ? html`<li role="none">${moreButton(next, entries, 'More', rows => open(path, rows))}</li>` : nothing}
+      ${next ? html`<li role="none">${moreButton(list, 'More', rows => open(path, rows))}</li>` : nothing}
       ${isFurtherOn ? item({ path: selected, kind: 'file' }, at, depth) : nothing}`;
   });
 }

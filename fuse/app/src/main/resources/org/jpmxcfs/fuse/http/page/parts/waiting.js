@@ -38,7 +38,7 @@ export function rowsOf(value) {
   return /^[1-9]\d*$/.test(value) ? Number(value) : PAGE;
 }
 
-/** The button below a list that has a `next` page. It passes the new number of rows to `extend`. */
-export function moreButton(next, list, label, extend) {
-  return next ? html`<button class="more" @click=${() => extend(list.length + PAGE)}>${label}</button>` : nothing;
+/** The button below an answer of `listOf` that has a further page. It passes the new number of rows to `extend`. */
+export function moreButton({ next, rows, isGrowing }, label, extend) {
+  return next ? html`<button class="more" @click=${() => extend(rows + PAGE)}>${isGrowing ? 'Loading…' : label}</button>` : nothing;
 }

@@ -41,11 +41,12 @@ export function changesView(route) {
     </div>`;
 }
 
-function rows({ changes, next, notes, unsearched }, isFiltered) {
+function rows(list, isFiltered) {
+  const { changes, notes, unsearched } = list;
   return html`
     ${[...notes, unsearched].filter(Boolean).map(note => html`<p class="quiet note">${sentence(note)}</p>`)}
     ${listed(changes, changeList, isFiltered ? 'No such change is recorded.' : 'No change is recorded.')}
-    ${moreButton(next, changes, 'Older', count => amend({ rows: count }))}`;
+    ${moreButton(list, 'Older', count => amend({ rows: count }))}`;
 }
 
 function settings({ object, destroyed }, { about, until }) {

@@ -22,15 +22,15 @@ export function guestsView({ node, search, rows, moves }) {
           ${nodeButtons(all?.nodes ?? [], node)}
           <label>Guest ${textField('search', search, 'name or number', text => amend({ search: text, rows: undefined }))}</label>
         </div>
-        ${shown(found, ({ guests, next }) => html`
-          ${listed(guests, guestList, node || search ? 'No guest matches.' : 'There are no guests.')}
-          ${moreButton(next, guests, 'More', count => amend({ rows: count }))}`)}
+        ${shown(found, list => html`
+          ${listed(list.guests, guestList, node || search ? 'No guest matches.' : 'There are no guests.')}
+          ${moreButton(list, 'More', count => amend({ rows: count }))}`)}
       </section>
       <section class="card">
         <h2>Moves</h2>
-        ${shown(moved, ({ moves: list, next }) => html`
-          ${listed(list, () => html`<ol class="moves">${list.map(move)}</ol>`, 'No move of a guest is recorded.')}
-          ${moreButton(next, list, 'Older', count => amend({ moves: count }))}`)}
+        ${shown(moved, list => html`
+          ${listed(list.moves, items => html`<ol class="moves">${items.map(move)}</ol>`, 'No move of a guest is recorded.')}
+          ${moreButton(list, 'Older', count => amend({ moves: count }))}`)}
       </section>
     </div>`;
 }
