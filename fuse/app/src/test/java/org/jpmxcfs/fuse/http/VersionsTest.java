@@ -110,6 +110,7 @@ class VersionsTest {
 
         // then
         assertTrue(version.get("state").isNull());
+        assertEquals("directory", client.json("/versions?path=sdn").get("kind").asString());
         assertEquals(
                 List.of("sdn/dns.cfg", "sdn/vnets.cfg"),
                 client.json("/compare?path=sdn&from=" + version.get("previous"))

@@ -56,6 +56,16 @@ final class PathVersions {
                     : "changed";
         }
 
+        /** Whether it is of a directory at a path, or of something below that path. */
+        boolean isOfDirectory(String path) {
+            return path.isEmpty()
+                    || change.files().stream()
+                            .anyMatch(file ->
+                                    file.isDirectory()
+                                            || file.paths().stream()
+                                                    .anyMatch(own -> own.startsWith(path + "/")));
+        }
+
         /** Whether the same program went on to delete, as {@code rm -r} does file by file. */
         boolean isContinuedBy(Version later) {
             long pauseMillis = later.change.head().timeMillis() - change.head().timeMillis();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.http.WebResponse;
@@ -59,16 +60,30 @@ record VersionEndpoints(ApiContext context) {
         Optional<Moment> at = request.moment("at");
         return context.read(history -> {
             PathVersions versions = new PathVersions(path, request, history);
-            long last = PastMoment.indexOf(history.locate(at)).orElse(Long.MAX_VALUE - 1);
-            List<Version> found = versions.before(Math.min(before, last + 1), limit + 1);
+            OptionalLong index = PastMoment.indexOf(history.locate(at));
+            long end = index.isPresent() ? Math.min(before, index.getAsLong() + 1) : before;
+            List<Version> found = versions.before(end, limit + 1);
             List<Version> page = found.stream().limit(limit).toList();
-            ObjectNode answer = ApiJson.object();
+            Optional<Boolean> isDirectory =
+                    read(
+                                    path,
+                                    index.isPresent() ? index.getAsLong() : versions.present(),
+                                    request,
+                                    history)
+                            .map(PathVersion::isDirectory)
+                            .or(() ->
+                                    page.stream()
+                                            .findFirst()
+                                            .map(last -> last.isOfDirectory(path)));
+            ObjectNode answer =
+                    ApiJson.object()
+                            .put("kind", isDirectory.map(VersionEndpoints::kind).orElse(null));
             answer.putArray("versions").addAll(page.stream().map(versions::json).toList());
             if (found.size() > limit) {
                 return ApiJson.answer(answer.put("next", number(page.get(limit - 1))));
             }
             HistoryReader.Start start = history.start();
-            if (start.index() <= last && read(path, start.index(), request, history).isPresent()) {
+            if (start.index() < end && read(path, start.index(), request, history).isPresent()) {
                 answer.set("original", json(start));
             }
             return ApiJson.answer(answer.putNull("next"));
@@ -122,11 +137,15 @@ record VersionEndpoints(ApiContext context) {
         return history.versionAt(path, index).filter(found -> request.maySee(found.path()));
     }
 
+    private static String kind(boolean isDirectory) {
+        return isDirectory ? "directory" : "file";
+    }
+
     private static ObjectNode json(PathVersion state) {
         ObjectNode json =
                 ApiJson.object()
                         .put("path", Names.toText(state.path()))
-                        .put("kind", state.isDirectory() ? "directory" : "file");
+                        .put("kind", kind(state.isDirectory()));
         state.content()
                 .ifPresent(content -> {
                     json.put("size", content.length)

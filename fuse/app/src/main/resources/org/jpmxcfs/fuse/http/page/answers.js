@@ -17,7 +17,7 @@ const RETRY_MILLIS = 3_000;
 /** A request to a host that is off may wait for minutes. The node itself gives up after 40 s. */
 const ANSWER_WITHIN_MILLIS = 45_000;
 
-/** The pause between two requests for one answer. A slow request gets a longer one, so that the node is mostly idle. */
+/** The pause between two requests for one answer. It is longer if both were slow, so that the node is mostly idle. */
 const REST_MILLIS_MIN = 500;
 const RESTS_PER_REQUEST = 2;
 
@@ -38,6 +38,7 @@ class Question {
   #timer;
   #dueMillis = Infinity;
   #restedMillis = typedMillis + TYPING_MILLIS;
+  #tookMillis = 0;
   #isRunning = false;
 
   constructor(read, options) {
@@ -84,7 +85,8 @@ class Question {
       this.problem = problem;
     }
     const tookMillis = this.problem?.isTemporary ? 0 : performance.now() - startMillis;
-    this.#restedMillis = performance.now() + Math.max(REST_MILLIS_MIN, RESTS_PER_REQUEST * tookMillis);
+    this.#restedMillis = performance.now() + Math.max(REST_MILLIS_MIN, RESTS_PER_REQUEST * Math.min(tookMillis, this.#tookMillis));
+    this.#tookMillis = tookMillis;
     this.#isRunning = false;
     this.renewIn(this.problem?.isTemporary ? Math.min(everyMillis, RETRY_MILLIS) : everyMillis);
     redraw();

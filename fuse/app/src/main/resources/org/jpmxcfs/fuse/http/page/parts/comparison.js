@@ -9,16 +9,17 @@ import { listed } from './waiting.js';
 /**
  * A choice among the versions of /versions, beside the button that brings the chosen one back.
  *
- * @param chosen what /version tells of it; it need not be among the listed ones
+ * @param at the chosen moment, if it is known
+ * @param chosen what /version tells of it, which need not be a listed one; undefined while that is asked
  * @param on what to do when somebody would `pick` an entry, or `restore` the version with these words
  */
-export function versionChoice(label, { versions, original }, chosen, on) {
+export function versionChoice(label, { versions, original }, at, chosen, on) {
   const options = versions.map(version => ({ index: version.after, text: versionText(version) }));
   if (original) {
     options.push({ index: original.index, text: versionText(null) });
   }
-  const text = chosen.state || chosen.change ? versionText(chosen.change) : 'before it existed';
-  const index = chosen.change?.after ?? (chosen.state && original ? original.index : chosen.index);
+  const index = chosen ? chosen.change?.after ?? (chosen.state && original ? original : chosen).index : Number(at ?? -1);
+  const text = !chosen ? '…' : chosen.state || chosen.change ? versionText(chosen.change) : 'before it existed';
   if (!options.some(option => option.index === index)) {
     options.push({ index, text });
   }
@@ -26,11 +27,11 @@ export function versionChoice(label, { versions, original }, chosen, on) {
     <div class="side">
       <label>${label}
         <select @change=${event => on.pick(Number(event.target.value))}>
-          ${options.map(option => html`<option value=${option.index} .selected=${live(option.index === index)}>${option.text}</option>`)}
+          ${options.map(option => html`<option value=${option.index} .selected=${live(Object.is(option.index, index))}>${option.text}</option>`)}
         </select>
       </label>
-      <button class="restore" ?disabled=${chosen.newest} title=${chosen.newest ? 'This is the newest recorded version' : nothing}
-        @click=${() => on.restore(text)}>Restore…</button>
+      <button class="restore" ?disabled=${chosen?.newest} aria-disabled=${chosen ? nothing : 'true'}
+        title=${chosen?.newest ? 'This is the newest recorded version' : nothing} @click=${() => chosen && on.restore(text)}>Restore…</button>
     </div>`;
 }
 

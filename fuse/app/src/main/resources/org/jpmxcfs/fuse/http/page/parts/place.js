@@ -30,11 +30,11 @@ export function place(route) {
       <h1>${crumbs(route)}${guestText(here?.state?.guestName)}</h1>
       <p class="quiet">${here ? stateText(here) : nothing}</p>
     </header>
-    ${shown(list, versions => versions.versions.length || versions.original || chosen.answer?.state
+    ${shown(list, versions => versions.kind
       ? html`
         <div class="history">
           ${timeline(versions, chosen.answer)}
-          <section class="detail" aria-label="Version">${shown(chosen, to => detail(route, versions, to))}</section>
+          <section class="detail" aria-label="Version">${detail(route, versions, chosen)}</section>
         </div>`
       : shown(chosen, () => html`<p class="empty">The history has no version of it${at ? ' up to this moment' : ''}.</p>`))}`;
 }
@@ -55,39 +55,46 @@ function stateText({ path, state, change }) {
       : nothing}`;
 }
 
-function detail(route, versions, to) {
+/** The tabs and the choices stay in place while a version is asked for, so that they keep the keyboard's focus. */
+function detail(route, list, to) {
   const { path } = route;
-  const earlier = route.from ?? to.previous;
-  const from = earlier === undefined ? {} : answerTo('version', { path, at: earlier });
-  const isDirectory = (to.state ?? from.answer?.state)?.kind === 'directory';
-  const asked = Object.hasOwn(TABS, route.show) ? route.show : earlier === undefined ? 'content' : 'difference';
-  const show = isDirectory ? 'difference' : asked;
+  const asked = Object.hasOwn(TABS, route.show) ? route.show : list.versions.length ? 'difference' : 'content';
+  const show = list.kind === 'directory' ? 'difference' : asked;
   const withPrivate = revealedPath === path;
+  const toAt = route.to ?? route.at;
+  const fromAt = route.from ?? to.answer?.previous;
+  const from = show === 'difference' && fromAt !== undefined ? answerTo('version', { path, at: fromAt }) : {};
   // A time is passed on as it was given, because only a time can lie in a gap of the history.
-  const choice = (label, version, at, pick) => versionChoice(label, versions, version, {
+  const choice = (label, at, { answer }, pick) => versionChoice(label, list, at, answer, {
     pick,
-    restore: when => proposeRestore(path, at ?? version.index, when, withPrivate),
+    restore: when => proposeRestore(path, at ?? answer.index, when, withPrivate),
   });
-  const tabs = Object.entries(TABS).map(([name, text]) => html`
-    <a href=${amended({ show: name })} aria-current=${name === show ? 'true' : nothing}>${text}</a>`);
-  const frame = (choices, content) => html`
-    ${isDirectory ? nothing : html`<nav class="tabs" aria-label="What is shown">${tabs}</nav>`}
-    <div class="range">${choices}</div>
-    ${content}`;
-  if (show !== 'difference' || earlier === undefined) {
-    const version = choice('Version', to, route.to ?? route.at, index => amend({ from: undefined, to: index }));
-    const only = { content: () => wholeFile(to, withPrivate), blame: () => blame(to), difference: () => html`<p class="empty">There is no earlier version.</p>` };
-    return frame(version, only[show]());
-  }
-  const between = (one, other) => amend({ from: Math.min(one, other), to: Math.max(one, other) });
-  return shown(from, start => frame(
-    [
-      choice('From', start, route.from, index => between(index, to.index)),
-      choice('To', to, route.to ?? route.at, index => between(start.index, index)),
-    ],
-    shown(
-      answerTo('compare', { path, from: start.index, to: to.index, edits: true, withPrivate }, { isFixed: true }),
-      compared => html`${masked(compared.files.some(file => file.masked), path)}${differences(compared)}`)));
+  const pickBeside = ({ answer }) => index => {
+    const ends = [index, answer?.index ?? index];
+    amend({ from: Math.min(...ends), to: Math.max(...ends) });
+  };
+  const hasTwo = show === 'difference' && !(to.answer && fromAt === undefined);
+  const content = {
+    difference: end => hasTwo
+      ? shown(from, start => difference(path, start, end, withPrivate))
+      : html`<p class="empty">There is no earlier version.</p>`,
+    content: end => wholeFile(end, withPrivate),
+    blame,
+  };
+  const tab = ([name, text]) => html`<a href=${amended({ show: name })} aria-current=${name === show ? 'true' : nothing}>${text}</a>`;
+  return html`
+    ${list.kind === 'directory' ? nothing : html`<nav class="tabs" aria-label="What is shown">${Object.entries(TABS).map(tab)}</nav>`}
+    <div class="range">
+      ${hasTwo ? choice('From', fromAt, from, pickBeside(to)) : nothing}
+      ${hasTwo ? choice('To', toAt, to, pickBeside(from)) : choice('Version', toAt, to, index => amend({ from: undefined, to: index }))}
+    </div>
+    ${shown(to, content[show])}`;
+}
+
+function difference(path, from, to, withPrivate) {
+  return shown(
+    answerTo('compare', { path, from: from.index, to: to.index, edits: true, withPrivate }, { isFixed: true }),
+    compared => html`${masked(compared.files.some(file => file.masked), path)}${differences(compared)}`);
 }
 
 function wholeFile({ path, index, state }, withPrivate) {

@@ -12,17 +12,17 @@ import { moreButton } from './waiting.js';
  */
 export function timeline(list, chosen) {
   const { versions, original, next } = list;
-  const link = (to, isChosen, content) => html`
-    <li><a href=${amended({ from: undefined, to })} aria-current=${isChosen ? 'true' : nothing}>${content}</a></li>`;
+  const link = (values, isChosen, content) => html`
+    <li><a href=${amended({ from: undefined, ...values })} aria-current=${isChosen ? 'true' : nothing}>${content}</a></li>`;
   return html`
     <ol class="timeline" aria-label="Time line" @keydown=${onKey}>
       ${versions.map((version, at) => html`
         ${at > 0 && day(version.timeMillis) === day(versions[at - 1].timeMillis) ? nothing : html`<li class="day">${day(version.timeMillis)}</li>`}
-        ${link(version.after, version.index === chosen?.change?.index, html`
+        ${link({ to: version.after }, version.index === chosen?.change?.index, html`
           <span class="mark ${version.effect}">${version.effect}</span> <time>${clock(version.timeMillis)}</time>
           <span class="name" title=${summaryText(version)}>${summaryText(version)}</span>
           <span class="who">${signature(version)} #${version.index} ${version.changeName}</span>`)}`)}
-      ${original ? link(original.index, chosen?.change === null, html`<span class="mark">original</span> <span class="who">older than the history</span>`) : nothing}
+      ${original ? link({ to: original.index, show: 'content' }, chosen?.change === null, html`<span class="mark">original</span> <span class="who">older than the history</span>`) : nothing}
       ${next ? html`<li>${moreButton(list, 'Older', rows => amend({ rows }))}</li>` : nothing}
     </ol>`;
 }
