@@ -13,6 +13,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -24,6 +26,7 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.chromium.HasCdp;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
@@ -33,7 +36,7 @@ import org.openqa.selenium.remote.RemoteWebDriver;
 /**
  * Debian's Chromium on a host of the network, without a window. What it is asked for it waits for.
  */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/bin/chromium");
     private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
     private static final Path PICTURES = Path.of("target/screenshots");
@@ -75,7 +78,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Where there is no Chromium the test is skipped, but fails in continuous integration. */
-    static void requireInstalled() {
+    public static void requireInstalled() {
         Prerequisites.requireProgram(PROGRAM.toString(), "chromium");
         Prerequisites.requireProgram(DRIVER.toString(), "chromium-driver");
     }
@@ -91,7 +94,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** The same where a command such as {@code nsenter} runs what follows it. */
-    static Browser behind(List<String> entering, Path directory) throws IOException {
+    public static Browser behind(List<String> entering, Path directory) throws IOException {
         Files.createDirectories(directory);
         Path program = directory.resolve("chromium-on-host");
         String enter = String.join(" ", entering);
@@ -114,12 +117,12 @@ final class Browser implements AutoCloseable {
     }
 
     /** Goes to an address. */
-    void open(String address) {
+    public void open(String address) {
         driver.get(address);
     }
 
     /** Clicks what this CSS selector finds, as soon as that is possible. */
-    void click(String selector) {
+    public void click(String selector) {
         patiently(
                 "click on " + selector,
                 () -> {
@@ -129,7 +132,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Types into what this CSS selector finds, instead of what is there. */
-    void type(String selector, String text) {
+    public void type(String selector, String text) {
         patiently(
                 "type into " + selector,
                 () -> {
@@ -140,32 +143,108 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Waits until something that this CSS selector finds shows this text. */
-    void awaitText(String selector, String text) {
+    /** Clicks twice in quick succession. */
+    public void doubleClick(String selector) {
         patiently(
-                selector + " shows '" + text + "'",
-                () ->
-                        driver.findElements(By.cssSelector(selector)).stream()
-                                .anyMatch(e -> e.getText().contains(text)));
+                "double click on " + selector,
+                () -> {
+                    new Actions(driver)
+                            .doubleClick(driver.findElement(By.cssSelector(selector)))
+                            .perform();
+                    return true;
+                });
+    }
+
+    /** Presses keys, wherever the focus is. */
+    public void press(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
+    }
+
+    /** The text of each visible element that this CSS selector finds now, in one line. */
+    public List<String> texts(String selector) {
+        return strings(
+                """
+                return [...document.querySelectorAll(arguments[0])]
+                  .filter(element => element.checkVisibility())
+                  .map(element => element.innerText.replace(/\\s+/g, ' ').trim());
+                """,
+                selector);
+    }
+
+    /** Waits until something that this CSS selector finds shows this text. */
+    public void awaitText(String selector, String text) {
+        await(selector, "shows '" + text + "'", all -> hasPart(all, text));
     }
 
     /** Waits until nothing that this CSS selector finds shows this text any more. */
-    void awaitNoText(String selector, String text) {
+    public void awaitNoText(String selector, String text) {
+        await(selector, "no longer shows '" + text + "'", all -> !hasPart(all, text));
+    }
+
+    /** Waits until this CSS selector finds exactly these texts. */
+    public void awaitTexts(String selector, List<String> texts) {
+        await(selector, "shows " + texts, texts::equals);
+    }
+
+    /** Waits until this CSS selector finds so many elements. */
+    public void awaitCount(String selector, int count) {
+        await(selector, "is there " + count + " times", all -> all.size() == count);
+    }
+
+    private static boolean hasPart(List<String> texts, String part) {
+        return texts.stream().anyMatch(text -> text.contains(part));
+    }
+
+    private void await(String selector, String what, Predicate<List<String>> condition) {
+        AtomicReference<String> seen = new AtomicReference<>();
         patiently(
-                selector + " no longer shows '" + text + "'",
-                () ->
-                        driver.findElements(By.cssSelector(selector)).stream()
-                                .noneMatch(e -> e.getText().contains(text)));
+                () -> "%s %s; %s".formatted(selector, what, seen.get()),
+                () -> {
+                    List<String> texts = texts(selector);
+                    if (condition.test(texts)) {
+                        return true;
+                    }
+                    seen.set(texts.isEmpty() ? "the page has " + texts("main") : "it has " + texts);
+                    return false;
+                });
+    }
+
+    /** Runs the body of a function in the page, and waits for the promise that it may return. */
+    public Object run(String script, Object... arguments) {
+        return driver.executeScript(script, arguments);
+    }
+
+    /** The same for a script that returns an array of strings. */
+    public List<String> strings(String script, Object... arguments) {
+        return ((List<?>) run(script, arguments)).stream().map(String.class::cast).toList();
+    }
+
+    /** Runs a script in each page that is loaded from now on, before the page's own. */
+    public void runInEachPage(String script) {
+        screen.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
+    }
+
+    /** What its address bar shows. */
+    public String address() {
+        return driver.getCurrentUrl();
+    }
+
+    public void reload() {
+        driver.navigate().refresh();
+    }
+
+    public void back() {
+        driver.navigate().back();
     }
 
     /** Keeps a picture of what it shows in {@code target/screenshots}. */
-    void photograph(String name) throws IOException {
+    public void photograph(String name) throws IOException {
         Files.createDirectories(PICTURES);
         Files.write(PICTURES.resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
     }
 
     /** Shows pages as somebody with this screen and these colours sees them. */
-    void imitate(int width, int height, String colours) {
+    public void imitate(int width, int height, String colours) {
         screen.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
@@ -177,13 +256,13 @@ final class Browser implements AutoCloseable {
     }
 
     /** Lets requests fail whose addresses match one of these patterns, and no others. */
-    void block(String... patterns) {
+    public void block(String... patterns) {
         screen.executeCdpCommand("Network.enable", Map.of());
         screen.executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of(patterns)));
     }
 
     /** Moves it to the zone in which it is noon, so that no day ends while it runs. */
-    void imitateNoon() {
+    public void imitateNoon() {
         int hoursWest = LocalTime.now(ZoneOffset.UTC).getHour() - 12;
         screen.executeCdpCommand(
                 "Emulation.setTimezoneOverride",
@@ -191,12 +270,12 @@ final class Browser implements AutoCloseable {
     }
 
     /** How wide the page is, in pixels: more than the screen when it has to be moved sideways. */
-    long contentWidth() {
+    public long contentWidth() {
         return (Long) driver.executeScript("return document.documentElement.scrollWidth");
     }
 
     /** What went wrong on pages since this was last asked. */
-    List<String> errors() {
+    public List<String> errors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .filter(entry -> entry.getLevel().intValue() >= Level.SEVERE.intValue())
                 .map(LogEntry::getMessage)
@@ -213,6 +292,10 @@ final class Browser implements AutoCloseable {
      * The page may draw anew between finding something and using it: then it is looked for again.
      */
     private static void patiently(String what, Callable<Boolean> act) {
+        patiently(() -> what, act);
+    }
+
+    private static void patiently(Supplier<String> what, Callable<Boolean> act) {
         Until.holds(
                 what,
                 () -> {

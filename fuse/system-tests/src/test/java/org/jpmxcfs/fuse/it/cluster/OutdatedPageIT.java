@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.it.ObservedMachine;
 import org.jpmxcfs.fuse.it.RecordedPmxcfs;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -44,6 +45,11 @@ class OutdatedPageIT {
         browser.awaitText(".change", "vm 100");
     }
 
+    @AfterEach
+    void unblock() {
+        browser.block();
+    }
+
     @AfterAll
     void close() {
         ObservedMachine observed = machine;
@@ -68,7 +74,7 @@ class OutdatedPageIT {
         browser.awaitText("#banner", NOT_RECORDED);
         browser.awaitText(".moment output", "Last known state");
         for (String view : List.of("overview", "guests", "node", "changes")) {
-            browser.open(SITE + view + "?guest=100");
+            browser.open(SITE + view + "?about=100");
             browser.awaitText("." + view + "-view", "");
             browser.awaitText("#banner", "pmxcfs is not running");
         }
@@ -93,17 +99,17 @@ class OutdatedPageIT {
         browser.awaitText(".tree .failure", "entry 999999 is outside");
 
         // when
-        browser.block("*/v1/changes*", "*/v1/log*", "*/v1/guests*", "*/v1/history*");
+        browser.block("*/v1/changes*", "*/v1/log*", "*/v1/guests*", "*/v1/version*");
         browser.open(SITE + "files/storage.cfg");
 
         // then
         browser.awaitText("article", FAILED);
         for (String view : List.of("overview", "changes", "guests")) {
             browser.open(SITE + view);
-            browser.awaitText("." + view + "-view .columns > :first-child", FAILED);
-            browser.awaitText("." + view + "-view .columns > :last-child", FAILED);
+            browser.awaitText("." + view + "-view", "");
+            browser.awaitText(".columns > :first-child", FAILED);
+            browser.awaitText(".columns > :last-child", FAILED);
         }
-        browser.block();
     }
 
     @Test

@@ -170,7 +170,7 @@ class PageIT {
         browser.open(SITE + "/#/changes");
 
         // when
-        browser.type("input[name=guest]", "103");
+        browser.type("input[name=about]", "103");
 
         // then
         browser.awaitText(".change", "vm 103 db memory 4096 -> 512");
