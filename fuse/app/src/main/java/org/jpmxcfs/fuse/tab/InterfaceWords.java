@@ -164,7 +164,7 @@ final class InterfaceWords {
 
     /** What happened to an object, such as {@code Memory: 2 GiB -> 4 GiB}. */
     static String description(ChangeHead head, ChangedObject object) {
-        return capitalized(ChangeWords.of(head, object, InterfaceWords::phrase).what());
+        return capitalized(ChangeWords.withUndoLast(head, object, InterfaceWords::phrase).what());
     }
 
     /** A name such as {@code scsi0} stays as it is. */

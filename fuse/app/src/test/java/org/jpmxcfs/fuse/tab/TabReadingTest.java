@@ -335,6 +335,22 @@ class TabReadingTest {
         assertTrue(lines.get(3).startsWith("Changes were not recorded from "), lines::toString);
     }
 
+    @Test
+    void shouldBeginTheRowOfAnUndoWithWhatItChanged() throws IOException {
+        history.save("alice@pve", WEB, "cores: 1\n");
+        long edit = history.save("alice@pve", WEB, "cores: 2\n");
+        history.story()
+                .later(ClusterStory.worker("bob@pve", "undo " + edit))
+                .save(WEB, "cores: 1\n");
+
+        List<Row> rows = rows(ADMIN, "");
+
+        String undone = rows.get(1).changeName();
+        assertEquals("Cores: 2 -> 1 (undo of " + undone + ")", rows.get(0).display().description());
+        assertEquals(List.of(undone), rows.get(0).display().mentions());
+        assertEquals("undo of " + undone + ": cores 2 -> 1", rows.get(0).summary());
+    }
+
     private List<Row> rows(TabUser user, String search) throws IOException {
         TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 0, search, List.of(), false);
         return history.tab().changes(user, query).changes();

@@ -84,16 +84,17 @@ public final class ChangeWords {
 
     /** The line of one object of a change. */
     public static Line of(ChangeHead head, ChangedObject object) {
-        return of(head, object, OF_FILES);
+        return new Line(object.label(), undoPrefix(head) + what(object, OF_FILES));
     }
 
-    /** The same with other words for its settings. */
-    public static Line of(ChangeHead head, ChangedObject object, Vocabulary vocabulary) {
-        return new Line(
-                object.label(),
-                undoPrefix(head)
-                        + EventWords.of(object, vocabulary)
-                        + DependentObjects.words(object));
+    /** The same with other words for its settings, and with the label of an undo at the end. */
+    public static Line withUndoLast(ChangeHead head, ChangedObject object, Vocabulary vocabulary) {
+        String undo = head.undoLabel().map(label -> " (" + label + ")").orElse("");
+        return new Line(object.label(), what(object, vocabulary) + undo);
+    }
+
+    private static String what(ChangedObject object, Vocabulary vocabulary) {
+        return EventWords.of(object, vocabulary) + DependentObjects.words(object);
     }
 
     static String undoPrefix(ChangeHead head) {
