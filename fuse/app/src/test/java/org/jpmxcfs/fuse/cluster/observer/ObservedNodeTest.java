@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -521,6 +524,15 @@ class ObservedNodeTest {
         Until.holds(
                 "in trouble",
                 () -> observer.trouble().orElse("").contains("pmxcfs has changed storage.cfg"));
+
+        // also without quorum, when pmxcfs takes the right to write from this entry
+        Path own = mount.resolve("local");
+        Files.delete(own);
+        Files.createFile(own, PosixFilePermissions.asFileAttribute(Set.of()));
+        Until.holds("without quorum", () -> observer.trouble().orElse("").contains("no quorum"));
+        assertTrue(observer.trouble().orElseThrow().contains("pmxcfs has changed storage.cfg"));
+        Files.setPosixFilePermissions(own, Set.of(PosixFilePermission.OWNER_WRITE));
+        Until.holds("quorate", observer::isQuorate);
 
         // when
         peer.create(0, "storage.cfg");

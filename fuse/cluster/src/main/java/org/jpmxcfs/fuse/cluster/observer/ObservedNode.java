@@ -359,12 +359,15 @@ public final class ObservedNode implements Ordering, Sequencer {
         return pmxcfs.state() == PmxcfsState.WRITABLE;
     }
 
+    /** A lost quorum hides no other trouble: by itself, it leaves the tree equal to pmxcfs's. */
     @Override
     public Optional<String> trouble() {
-        return pmxcfs.state()
-                .trouble()
-                .or(() -> Optional.of(task.trouble()).filter(reason -> !reason.isEmpty()))
-                .or(this::lagText);
+        PmxcfsState state = pmxcfs.state();
+        Optional<String> own =
+                Optional.of(task.trouble()).filter(reason -> !reason.isEmpty()).or(this::lagText);
+        return state == PmxcfsState.NO_QUORUM && own.isPresent()
+                ? Optional.of(own.get() + "; also, pmxcfs has no quorum")
+                : state.trouble().or(() -> own);
     }
 
     private Optional<String> lagText() {
