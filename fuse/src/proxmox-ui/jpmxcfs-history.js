@@ -12,9 +12,11 @@
   const UNAVAILABLE = 503;
   const NO_ANSWER = 595; // and above: pveproxy has lost its connection
   const IS_LATE = /not answer (in time|within)|cannot answer now/;
+  const LACKS_PRIVILEGES = /access control list/; // in the error of Proxmox
   const BUSY_TRIES = 15;
   const LATE_TRIES = 3;
-  const FOLLOW_MILLIS = 10000;
+  const FOLLOW_MILLIS = 6000;
+  const PATIENCE_MILLIS = 3000; // with the interval above, a node that hangs is named within 10 s
   const PAUSE_MILLIS = 400;
   const EMPTY_PAGES_MAX = 10; // of a search that finds nothing, before the user has to ask for more
   const RECORDING_MILLIS = 1500; // an observer has a change a moment after Proxmox has made it
@@ -26,6 +28,8 @@
   const NEAR_END_PIXELS = 100; // of scrolling, at which older rows are loaded
 
   const METHODS = { create: "POST", set: "PUT", delete: "DELETE" };
+  const EMPTY = "No changes to show";
+  const NO_UNDO = "Undo is not available now; the line above the rows says why.";
   const UNFINISHED = "Older changes were not searched yet; Load Older continues.";
   const UNSEARCHED = "Changes whose content is redacted or unreadable were not searched.";
   const DESTROYED = "destroyed"; // a choice of the filter by kind that is no kind
@@ -204,7 +208,8 @@
   }
 
   function sentence(text) {
-    return text.replace(/^[a-z]+ /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[^.]$/, "$&.");
+    const capitalized = (word) => word[0].toUpperCase() + word.slice(1);
+    return text.replace(/^(?!j?pmxcfs )[a-z]+ /, capitalized).replace(/[^.]$/, "$&.");
   }
 
   function nameHtml(name) {
@@ -419,6 +424,9 @@
 
   // A refusal is "REASON; REMEDY". In the remedy, each quoted command is followed by what it does.
   function refusalHtml(error, row) {
+    if (error.status !== REFUSED) {
+      return reasonHtml(errorText(error));
+    }
     const [reason, ...remedies] = error.message.split("; ");
     const [advice, ...ways] = remedies.join("; ").split(COMMAND);
     const trimmed = (text) => text.replace(/^[ ,;]+|(?:^|[ ,;]+)(?:or|run)\s*$/g, "");
@@ -429,7 +437,7 @@
       const [, node = row.source, rest = effect] = effect.match(/^on (\S+) (.*)/) ?? [];
       html += paragraph(`As root on ${node}${rest && `, this ${rest}`}:`) + commandHtml(ways[place]);
     }
-    if (!ways.length && error.status === REFUSED && !error.undone && !IS_LATE.test(error.message)) {
+    if (!ways.length && !IS_LATE.test(error.message)) {
       html += paragraph(`As root on ${row.source}, this says more:`) + commandHtml(`jpmxcfs undo ${nameOf(row)}`);
     }
     return html;
@@ -505,12 +513,13 @@
   }
 
   // Fails with an Error whose message is plain text.
-  function request(method, url, params) {
+  function request(method, url, params, timeout) {
     return new Promise((resolve, reject) => {
       Proxmox.Utils.API2Request({
         method,
         url,
         params,
+        ...(timeout && { timeout }),
         success: (response) => resolve(response.result.data),
         failure: (response) => {
           const result = response.result ?? {};
@@ -518,27 +527,92 @@
           const details = Object.entries(errors).map(([name, why]) => `${name}: ${why}`);
           const reason = result.message ?? (response.statusText || "no connection");
           const error = new Error([reason.trim(), ...details].join("\n"));
-          reject(Object.assign(error, { status: Number(result.status ?? response.status), undone }));
+          const status = Number(result.status ?? response.status);
+          reject(Object.assign(error, { status, undone, isTimeout: Boolean(response.timedout) }));
         },
       });
     });
   }
 
-  async function askHistory(path, params, onRetry, method = "GET") {
-    for (let tries = 1; ; tries++) {
-      try {
-        return await request(method, ROUTES + path, params);
-      } catch (error) {
-        if (error.status === NOT_IMPLEMENTED) {
-          error.message = "Install the package jpmxcfs-proxmox-ui also on the node that records the history.";
+  function silenceOf(node) {
+    return `Proxmox on ${node} does not answer; see 'jpmxcfs health' there`;
+  }
+
+  // The routes of the tab run only after Proxmox has checked the user's privileges.
+  function isFromRoutes(error) {
+    return [REFUSED, BUSY, UNAVAILABLE].includes(error.status);
+  }
+
+  // With the node that was asked, unless the message names its nodes.
+  function errorText({ message, node, status }) {
+    const isNamed = !node || status === UNAVAILABLE || message.split(/[^\w-]+/).includes(node);
+    return sentence(isNamed ? message : `on ${node}: ${message}`);
+  }
+
+  // Once the answer is overdue, onWait gets the reason. With a timeout, silence is only reported as an error.
+  async function askHistory(path, params, { method = "GET", node = params.source, timeout, onWait } = {}) {
+    node ??= Proxmox.NodeName;
+    let reason = !timeout && silenceOf(node);
+    let isOverdue = false;
+    const report = () => isOverdue && reason && onWait?.(reason);
+    const timer = setTimeout(() => {
+      isOverdue = true;
+      report();
+    }, PATIENCE_MILLIS);
+    try {
+      for (let tries = 1; ; tries++) {
+        try {
+          return await request(method, ROUTES + path, params, timeout);
+        } catch (error) {
+          error.node = node;
+          if (error.status === NOT_IMPLEMENTED) {
+            error.message = `install the package jpmxcfs-proxmox-ui also on ${node}`;
+          } else if (!error.status || error.status >= NO_ANSWER) {
+            error.message = silenceOf(node);
+          } else if (LACKS_PRIVILEGES.test(error.message)) {
+            error.message = `Proxmox on ${node} cannot read your privileges from pmxcfs; see 'jpmxcfs health' there`;
+          }
+          const isLate = isFromRoutes(error) && IS_LATE.test(error.message);
+          if (error.status === BUSY ? tries >= BUSY_TRIES : !isLate || tries >= LATE_TRIES) {
+            throw error;
+          }
+          reason = `still waiting. ${errorText(error)}`;
         }
-        const isLate = [REFUSED, UNAVAILABLE].includes(error.status) && IS_LATE.test(error.message);
-        if (error.status === BUSY ? tries >= BUSY_TRIES : !isLate || tries >= LATE_TRIES) {
-          throw error;
-        }
-        onRetry?.(error);
+        report();
+        await pause();
       }
-      await pause();
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  // The first page, or the one after a page. The browser's node says which node has it, so that an error can name that.
+  async function pageAfter(page, path, parameters, onWait) {
+    const own = Proxmox.NodeName;
+    const position = page.older ? { before: page.older, source: page.source } : {};
+    // Behind a load balancer, a node with an older package may get this request.
+    const { source } = await askHistory("/source", position, { node: own, onWait }).catch((error) =>
+      error.status === NOT_IMPLEMENTED ? { source: page.source ?? own } : Promise.reject(error),
+    );
+    const ask = (node, options) => askHistory(path, { ...parameters, source: node, ...position }, { node, ...options });
+    const { failureOfChosen } = page;
+    if (source === failureOfChosen?.node) {
+      throw failureOfChosen;
+    } else if (page.older || source === own) {
+      return { ...(await ask(source, { onWait })), failureOfChosen };
+    }
+    // The chosen node may hang, or have died since its last announcement.
+    try {
+      return await ask(source, { timeout: PATIENCE_MILLIS, onWait });
+    } catch (error) {
+      const ownPage = await ask(own, { onWait }).catch(() => undefined);
+      if (ownPage) {
+        return { ...ownPage, failureOfChosen: error };
+      } else if (error.isTimeout) {
+        onWait?.(error.message);
+        return ask(source, { onWait }); // it may only be slow
+      }
+      throw error;
     }
   }
 
@@ -800,7 +874,7 @@
     async function showPlan() {
       const only = chosen.size < names.length && { only: names.filter((name) => chosen.has(name)).join(",") };
       const route = row.guest ? `/guests/${row.guest}/undo` : `${path}/plan`;
-      const askPlan = (method) => askHistory(route, { change: row.number, source, ...only }, undefined, method);
+      const askPlan = (method) => askHistory(route, { change: row.number, source, ...only }, { method });
       const asked = (preview = { askPlan });
       dialog.down("#confirm").setDisabled(true);
       let html = paragraph("Choose a setting.");
@@ -826,7 +900,7 @@
       // The history calls requests an undo only while that is announced. An older node has no such routes.
       await askPlan("POST").catch(() => {});
       const remarks = await (row.guest ? carryOut : carryOutWhole)(plan, askPlan).catch((error) => [error.message]);
-      await askHistory(`/announcement?${new URLSearchParams({ source })}`, {}, undefined, "DELETE").catch(() => {});
+      await askHistory(`/announcement?${new URLSearchParams({ source })}`, {}, { method: "DELETE" }).catch(() => {});
       dialog.close();
       afterwards();
       if (remarks.length) {
@@ -863,13 +937,22 @@
     grid.query("gridcolumn[widthMin]").forEach((folded) => folded.setHidden(width < folded.widthMin));
   }
 
+  function blamedValueHtml({ value, shownValue = value, isRemoved }) {
+    const last = shownValue && `; was <del>${escaped(shownValue)}</del>`;
+    return `<div class="jpmxcfs-text jpmxcfs-value">${isRemoved ? `Removed${last}` : escaped(shownValue)}</div>`;
+  }
+
   // A value that is older than the first node's period gets its author from the nodes of the older rows.
   async function showBlame(path, source, rows, showChange) {
-    const { settings } = await askHistory(`${path}/blame`, source ? { source } : {});
+    const linesOf = async (node) => {
+      const { settings, removed = [] } = await askHistory(`${path}/blame`, node ? { source: node } : {});
+      return [...settings, ...removed.map((one) => ({ ...one, isRemoved: true }))];
+    };
+    const settings = await linesOf(source);
     for (const other of new Set(rows.map((row) => row.data.source).filter((node) => node !== source))) {
-      const named = (await askHistory(`${path}/blame`, { source: other })).settings.filter((one) => one.user);
+      const named = (await linesOf(other)).filter((one) => one.user);
       for (const old of settings.filter((one) => !one.user)) {
-        Object.assign(old, named.find((one) => one.name === old.name && one.value === old.value));
+        Object.assign(old, named.find((one) => ["name", "value", "isRemoved"].every((it) => one[it] === old[it])));
       }
     }
     const grid = {
@@ -879,7 +962,7 @@
       viewConfig: { enableTextSelection: true },
       columns: [
         textColumn("Setting", (one) => one.label ?? one.name, { width: 170 }),
-        textColumn(gettext("Value"), (one) => one.shownValue ?? one.value, { flex: 1 }),
+        column(gettext("Value"), blamedValueHtml, { flex: 1 }),
         textColumn(gettext("Time"), (one) => timeText(one.time), { width: TIME_PIXELS }),
         textColumn(gettext("User name"), (one) => one.user, { width: 130 }),
         textColumn("Applied by", (one) => one.appliedBy, { width: 130, hidden: !settings.some((it) => it.appliedBy) }),
@@ -887,7 +970,7 @@
       ],
     };
     const size = { modal: true, width: 900, height: 500, layout: "fit" };
-    const dialog = Ext.create("Ext.window.Window", { title: "Who set each setting", ...size, items: grid });
+    const dialog = Ext.create("Ext.window.Window", { title: "Who set or removed each setting", ...size, items: grid });
     dialog.show();
     onLinks(dialog, { change: closing(dialog, showChange) });
   }
@@ -931,6 +1014,7 @@
     let notes = []; // about missing changes and missing users
     let hasUnsearched = false; // only the first page from each node says so
     let selection; // the selected row, with its unmet needs
+    let isTroubled = false; // an error or a warning is shown
 
     function filters() {
       const field = (name) => grid.down(`#${name}`).getValue();
@@ -948,15 +1032,7 @@
       return Object.fromEntries(Object.entries(all).filter(([, value]) => value));
     }
 
-    function pageAfter(page, parameters, onRetry) {
-      const position = page.older && { before: page.older, source: page.source };
-      const ask = (more) => askHistory(path, { ...parameters, ...more }, onRetry);
-      // The chosen node may have died since its last announcement.
-      const askOwnNode = (error) => ask({ source: Proxmox.NodeName }).catch(() => Promise.reject(error));
-      return position ? ask(position) : ask().catch(askOwnNode);
-    }
-
-    async function nextPage(before, skipsEmpty, onRetry) {
+    async function nextPage(before, skipsEmpty, onWait) {
       const parameters = filters();
       let page = { source, older: before };
       let count = 0;
@@ -964,7 +1040,14 @@
       let isPartial = before > 0 && hasUnsearched;
       const changes = [];
       do {
-        page = await pageAfter(page, parameters, onRetry);
+        try {
+          page = await pageAfter(page, path, parameters, onWait);
+        } catch (error) {
+          if (error === page.failureOfChosen) {
+            break; // only that node has the older changes
+          }
+          throw error;
+        }
         isPartial ||= Boolean(page.hasUnsearched);
         newestSource = before || count ? newestSource : page.source;
         warning = before || count ? warning : page.warning;
@@ -986,7 +1069,7 @@
       try {
         do {
           grid.setLoading(`Reading the history: ${rows.length} rows`);
-          page = await pageAfter(page, parameters);
+          page = await pageAfter(page, path, parameters);
           rows.push(...page.changes);
         } while (page.older && !grid.destroyed);
       } finally {
@@ -999,9 +1082,16 @@
       }
     }
 
-    function showTrouble(texts) {
+    // During a trouble, no change can be undone. Below any text, an empty list may only be incomplete.
+    function showBanner(trouble, ...hints) {
+      const texts = [trouble && sentence(trouble), ...hints].filter(Boolean);
       grid.down("#trouble").setHtml(texts.map(escaped).join("<br>"));
       grid.down("#trouble").setHidden(!texts.length);
+      grid.setEmptyText(texts.length || shown.length ? "" : EMPTY);
+      if (isTroubled !== Boolean(trouble)) {
+        isTroubled = Boolean(trouble);
+        select(grid.getSelection()[0]);
+      }
     }
 
     // ExtJS adds a field to the rows that it gets.
@@ -1018,8 +1108,8 @@
       }
       const unfinished = older && !rows.some((row) => row.number) ? [UNFINISHED] : [];
       const unsearched = page.hasUnsearched ? [UNSEARCHED] : [];
-      const trouble = page.trouble ?? (warning && sentence(warning));
-      showTrouble([...(trouble ? [trouble] : []), ...unfinished, ...unsearched]);
+      const failure = page.failureOfChosen && errorText(page.failureOfChosen);
+      showBanner(page.trouble ?? warning, failure, ...unfinished, ...unsearched);
       notes = page.notes?.map(sentence) ?? notes;
       grid.down("#notes").setTooltip(notes.map(escaped).join("<br>"));
       grid.down("#notes").setHidden(!notes.length);
@@ -1029,16 +1119,16 @@
     async function load(before) {
       const thisLoad = ++newestLoad;
       const isWanted = () => !grid.destroyed && thisLoad === newestLoad;
-      const onRetry = (error) => isWanted() && showTrouble([`Waiting: ${error.message}`]);
+      const onWait = (reason) => isWanted() && showBanner(reason);
       grid.down("#older").setDisabled(true);
       isLoading = true;
-      const page = await nextPage(before, true, onRetry).catch((error) => ({ error }));
+      const page = await nextPage(before, true, onWait).catch((error) => ({ error }));
       if (!isWanted()) {
         return;
       }
       isLoading = false;
       if (page.error) {
-        show({ source, older: before, trouble: page.error.message }, before ? shown : []);
+        show({ source, older: before, trouble: errorText(page.error) }, before ? shown : []);
       } else {
         show(page, before ? [...shown, ...page.changes] : page.changes);
       }
@@ -1053,14 +1143,17 @@
         return;
       }
       const thisLoad = newestLoad;
+      const isWanted = () => !grid.destroyed && thisLoad === newestLoad;
       isLoading = true;
-      const page = await nextPage(0, false).catch((error) => ({ error }));
-      if (grid.destroyed || thisLoad !== newestLoad) {
+      const onWait = (reason) => isWanted() && showBanner(reason);
+      const page = await nextPage(0, false, onWait).catch((error) => ({ error }));
+      if (!isWanted()) {
         return;
       }
       isLoading = false;
       if (page.error) {
-        show({ source, older, trouble: `The list may be out of date: ${page.error.message}` }, shown);
+        const isAllowed = isFromRoutes(page.error); // otherwise the user's privileges are unknown
+        show({ source, older: isAllowed ? older : 0, trouble: errorText(page.error) }, isAllowed ? shown : []);
         return;
       }
       const end = shown.findLastIndex((row) => isSameRow(row, page.changes.at(-1))) + 1;
@@ -1068,7 +1161,7 @@
       show(kept.length ? { ...page, source, older } : page, [...page.changes, ...kept]);
     }
 
-    // The button is enabled once it is known that the user has the privileges.
+    // The button is enabled once it is known that the user has the privileges, and while the history is up to date.
     async function select(record) {
       const row = record?.data;
       const button = grid.down("#undo");
@@ -1078,17 +1171,15 @@
       if (!row?.guest && !row?.kind) {
         return;
       }
-      asked.unmet = await unmetNeeds(row);
+      asked.unmet = isTroubled ? [] : await unmetNeeds(row);
       if (asked !== selection || grid.destroyed) {
         return;
       }
-      const isDenied = isUndoDenied(row, asked.unmet);
-      button.setDisabled(isDenied);
-      if (isDenied) {
-        const text = escaped(`Undo needs ${needsText(asked.unmet)}.`);
-        button.setTooltip(text);
-        grid.getView().getNode(record).querySelector(".jpmxcfs-lacks").innerHTML = icon("lock") + text;
-      }
+      const denial = isUndoDenied(row, asked.unmet) ? `Undo needs ${needsText(asked.unmet)}.` : "";
+      const text = escaped(isTroubled ? NO_UNDO : denial);
+      button.setDisabled(Boolean(text));
+      button.setTooltip(text);
+      grid.getView().getNode(record).querySelector(".jpmxcfs-lacks").innerHTML = text && icon("lock") + text;
     }
 
     // Without the events of the fields, each of which would load the list.
@@ -1117,7 +1208,7 @@
         grid.getSelectionModel().select(place());
         grid.getView().getNode(place()).scrollIntoView({ block: "nearest" });
       } else if (!older) {
-        showTrouble([`This tab has no row of the change ${name}.`]);
+        showBanner(warning, `This tab has no row of the change ${name}.`);
       }
     }
 
@@ -1130,7 +1221,7 @@
     }
 
     const reload = () => load(0);
-    const report = (error) => tell(gettext("Error"), [error.message]);
+    const report = (error) => tell(gettext("Error"), [errorText(error)]);
     onLinks(grid, { page: openPage, change: showChange, task: (task) => openTask(task).catch(report) });
     return {
       reload,
@@ -1160,7 +1251,7 @@
       ...more,
     });
     const ownButtons = {
-      guest: [button("blame", "Blame", "blame", { tooltip: "Who set each setting, and when" })],
+      guest: [button("blame", "Blame", "blame", { tooltip: "Who set or removed each setting, and when" })],
       node: [],
       datacenter: [button("findings", "Findings", "findings", { tooltip: "Problems in the present configuration" })],
     };
@@ -1230,7 +1321,6 @@
       store: { fields: ["number", "changeName", "time", "user", "node", "object", "action", "summary", "settings"] },
       viewConfig: {
         enableTextSelection: true,
-        emptyText: "No changes to show",
         preserveScrollOnRefresh: true,
         stripeRows: false,
         getRowClass: (record) => rowClass(record.data),

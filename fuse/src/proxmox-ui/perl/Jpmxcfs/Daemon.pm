@@ -93,9 +93,13 @@ sub exchange {
 sub why_absent {
     my $times = PVE::Cluster::get_node_kv($STATUS_KEY);
     my $here = PVE::INotify::nodename();
-    my $stopped = exists $times->{$here} ? $here : join(', ', sort keys %$times);
+    my $members = PVE::Cluster::get_members() // {};
+    my @nodes = exists $times->{$here} ? $here : sort keys %$times;
+    my $stopped = join ', ', grep { $_ eq $here || ($members->{$_} // {})->{online} } @nodes;
     return "jpmxcfs on $stopped is stopped; start it there, an observer with 'systemctl start jpmxcfs-observe'"
         if $stopped;
+    my $offline = join ', ', @nodes;
+    return "the history is on $offline, which $here cannot reach; see 'pvecm status'" if $offline;
     return 'no node records a history; install the packages jpmxcfs and jpmxcfs-proxmox-ui,'
         . " and run 'jpmxcfs observe --install'";
 }

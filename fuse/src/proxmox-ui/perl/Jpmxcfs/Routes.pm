@@ -84,8 +84,13 @@ sub merged {
     return @merged;
 }
 
-# Proxmox forwards a request only once.
-sub is_forwarded {
+# Whether another node may have chosen this one. A daemon that was stopped has left its announcement.
+sub has_or_had_daemon {
+    my $times = PVE::Cluster::get_node_kv($Jpmxcfs::Daemon::STATUS_KEY);
+    return Jpmxcfs::Daemon::is_here() || exists $times->{ PVE::INotify::nodename() };
+}
+
+sub is_from_other_node {
     my $client = (PVE::RPCEnvironment::get()->get_client_ip() // '') =~ s/\A::ffff://r;
     my $members = PVE::Cluster::get_members() // {};
     return any { $_ ne PVE::INotify::nodename() && ($members->{$_}{ip} // '-') eq $client } keys %$members;
@@ -94,20 +99,35 @@ sub is_forwarded {
 # The node that answers. Unless one is named, each node chooses the same: that whose period reaches furthest back from
 # the wanted version. An older daemon announces no periods, and answers for its own node.
 sub source_node {
-    my (undef, undef, $parameters) = @_;
+    my ($parameters, $may_be_forwarded) = @_;
     my $version = ($parameters->{before} // 0) =~ /\A(\d+)\z/ ? $1 - $VERSION_MARK : -1;
     if ($version < 0 && defined(my $named = $parameters->{source})) {
         return (first { $_ eq $named } @{ PVE::Cluster::get_nodelist() })
             // Jpmxcfs::Daemon::fail(400, 'the source is no node of this cluster');
     }
-    my ($here, $is_here, @nodes) = (PVE::INotify::nodename(), !!Jpmxcfs::Daemon::is_here(), recording_nodes());
+    my ($here, $has_daemon, @nodes) = (PVE::INotify::nodename(), !!has_or_had_daemon(), recording_nodes());
     my $is_older = (any { $_ eq $here } @nodes) && !PVE::Cluster::get_node_kv($Jpmxcfs::Daemon::PERIODS_KEY)->{$here};
-    return 'localhost' if $is_here && ($is_older || is_forwarded());
+    return 'localhost' if $has_daemon && ($is_older || $may_be_forwarded);
     # The source of the last page lacks this version, even if it has not announced its gap yet.
     @nodes = grep { $_ ne ($parameters->{source} // '') } @nodes if $version >= 0;
     $version = $VERSION_MARK if $version < 0;
     my $period = first { $_->{after} < $version && $version <= $_->{last} } periods_of(@nodes);
-    return $period ? $period->{node} : $is_here ? 'localhost' : $nodes[0] // 'localhost';
+    return $period ? $period->{node} : $has_daemon ? 'localhost' : $nodes[0] // 'localhost';
+}
+
+# Proxmox forwards a request only once.
+sub forward_to {
+    my (undef, undef, $parameters) = @_;
+    return source_node($parameters, !!is_from_other_node());
+}
+
+# After a failed call to pmxcfs, Proxmox goes on with an empty list of guests. No guest would then be an exception to
+# the privileges that all guests inherit.
+sub require_configuration {
+    return if eval { PVE::Cluster::cfs_update(1); 1 };
+    my $node = PVE::INotify::nodename();
+    return Jpmxcfs::Daemon::fail(500,
+        "Proxmox on $node cannot read your privileges from pmxcfs; see 'jpmxcfs health' there");
 }
 
 # Without VM.Config.Options, Proxmox refuses the whole configuration of a container that has an environment.
@@ -208,10 +228,11 @@ sub changes {
 sub add_route {
     my (%route) = @_;
     return __PACKAGE__->register_method({
-        %route{qw(name path description code)},
+        %route{qw(name path description)},
+        code => sub { require_configuration(); $route{code}->(@_) },
         method => $route{method} // 'GET',
         protected => 1,
-        proxyto_callback => \&source_node,
+        proxyto_callback => \&forward_to,
         permissions => { check => ['perm', @{ $route{needs} }] },
         parameters => { additionalProperties => 0, properties => { %{ $route{takes} }, %SOURCE } },
         returns => { type => 'object' },
@@ -244,7 +265,22 @@ __PACKAGE__->register_method({
         links => [{ rel => 'child', href => '{name}' }],
     },
     code => sub {
-        return [map { { name => $_ } } qw(changes findings)];
+        return [map { { name => $_ } } qw(changes findings source)];
+    },
+});
+
+# It is not forwarded, so it also names a node that hangs.
+__PACKAGE__->register_method({
+    name => 'source',
+    path => 'source',
+    method => 'GET',
+    description => 'The node that answers the request for a list with these parameters.',
+    permissions => { user => 'all' },
+    parameters => { additionalProperties => 0, properties => { %FILTERS{'before'}, %SOURCE } },
+    returns => { type => 'object' },
+    code => sub {
+        my $node = source_node($_[0]);
+        return { source => $node eq 'localhost' ? PVE::INotify::nodename() : $node };
     },
 });
 
@@ -279,12 +315,13 @@ add_route(
 add_route(
     name => 'blame',
     path => 'guests/{vmid}/blame',
-    description => 'The present settings of a guest, each with the change that set it.',
+    description => 'The settings of a guest, each with the change that set or removed it.',
     needs => ['/vms/{vmid}', ['VM.Audit']],
     takes => \%GUEST,
     code => sub {
         my $guest = 0 + $_[0]{vmid};
-        return Jpmxcfs::Daemon::ask({ request => 'tab-blame', user => user_for_guest($guest), guest => 0 + $guest });
+        my $user = user_for_guest($guest, other_objects());
+        return Jpmxcfs::Daemon::ask({ request => 'tab-blame', user => $user, guest => 0 + $guest });
     },
 );
 
@@ -334,7 +371,7 @@ __PACKAGE__->register_method({
     method => 'DELETE',
     description => 'Ends the undo that this user has announced.',
     protected => 1,
-    proxyto_callback => \&source_node,
+    proxyto_callback => \&forward_to,
     permissions => { user => 'all' },
     parameters => { additionalProperties => 0, properties => \%SOURCE },
     returns => { type => 'null' },

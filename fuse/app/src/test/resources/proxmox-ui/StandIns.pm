@@ -10,6 +10,7 @@ our %ROUTES;
 our %ANNOUNCED;
 our %PERIODS;
 our $CLIENT;
+our $IS_PMXCFS_STOPPED;
 our @ROLE;
 our @MORE_ONLINE;
 our $PAGE = '<script src="/pve2/js/pvemanagerlib.js?ver=9"></script>';
@@ -21,6 +22,7 @@ $INC{"$_.pm"} = __FILE__
 sub PVE::Storage::APIVER { return 15 }
 sub PVE::Storage::Plugin::register { die "registered as a kind of storage\n" }
 sub PVE::INotify::nodename { return 'node1' }
+sub PVE::Cluster::cfs_update { return $_[0] && $IS_PMXCFS_STOPPED && die "Connection refused\n" }
 sub PVE::Cluster::get_nodelist { return [qw(node1 node2 node3)] }
 sub PVE::Cluster::get_vmlist { return { ids => { 100 => {}, 101 => {} } } }
 sub PVE::Cluster::get_node_kv { return { $_[0] =~ /periods/ ? %PERIODS : %ANNOUNCED } }

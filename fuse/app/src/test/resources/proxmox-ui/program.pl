@@ -37,6 +37,7 @@ if ($action eq 'routes') {
     %StandIns::ANNOUNCED = map { ($_ => 1) } grep { /^node\d$/ } keys %parameters;
     @StandIns::MORE_ONLINE = grep { !/^node[123]$/ } keys %StandIns::PERIODS;
     $StandIns::ANNOUNCED{$_} = 1 for @StandIns::MORE_ONLINE;
+    $StandIns::IS_PMXCFS_STOPPED = $parameters{pmxcfs};
     @StandIns::ROLE = split /,/, $parameters{role} // '';
     print eval { $json->encode($StandIns::ROUTES{ $words[0] }{code}->(\%parameters)) } // $@;
 }

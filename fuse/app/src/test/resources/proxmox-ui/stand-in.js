@@ -2,6 +2,8 @@
 const log = (text) => document.getElementById("log").append(`${text}\n`);
 const answers = []; // of the API, in the order of the requests
 const dialogs = [];
+const SILENCE = {}; // instead of an answer
+const choice = { answer: undefined, continuing: "node3" }; // of the route that names the node with the history
 
 // Links are logged in brackets, icons by their names, and tooltips in braces, as ExtJS would read them.
 function show(kind, html) {
@@ -40,6 +42,7 @@ class Grid {
   constructor(config) {
     this.config = config;
     this.rows = [];
+    this.emptyText = config.viewConfig.emptyText;
     this.el = { dom: document.body.appendChild(document.createElement("div")) };
     this.controls = config.dockedItems
       .flatMap((docked) => [docked, ...(docked.items ?? [])])
@@ -62,6 +65,7 @@ class Grid {
 
   down(selector) { return this.controls.find((control) => `#${control.itemId}` === selector); }
   setLoading() {}
+  setEmptyText(text) { this.emptyText = text; }
   getStore() { return this; }
   getRange() { return this.rows.map((data) => ({ data })); }
   getSelection() { return this.selected ?? []; }
@@ -119,8 +123,10 @@ class Config {
 Object.assign(window, {
   Blob: function (parts) { return parts; },
   gettext: (text) => text,
-  setInterval: (tick) => (window.tick = tick), // the test calls it
+  setInterval: (tick, tickMillis) => Object.assign(window, { tick, tickMillis }), // the test calls it
   click,
+  SILENCE,
+  choice,
   PVE: {
     panel: { Config },
     data: { ResourceStore: { getById: (id) => id === "qemu/100" && { data: { id, type: "qemu" } } } },
@@ -155,12 +161,20 @@ Object.assign(window, {
     NodeName: "node1",
     Utils: {
       format_task_description: (type, id) => `${type} ${id}`,
-      API2Request({ method, url, params, success, failure }) {
+      API2Request({ method, url, params, timeout = 30000, success, failure }) {
+        const reply = (result) =>
+          result === SILENCE
+            ? setTimeout(() => failure({ result: {}, status: 0, timedout: true }), timeout)
+            : setTimeout(() => (result.status ? failure : success)({ result }));
+        if (url === "/cluster/jpmxcfs/source") {
+          const source = params.before > 2 ** 52 ? choice.continuing : (params.source ?? "node2");
+          reply(choice.answer ?? { data: { source } });
+          return;
+        }
         log(`${method} ${url} ${new URLSearchParams(params)}`.trim());
         // An undo must go on although its announcement is refused, as by an older node.
         const isAnnouncement = method !== "GET" && url.startsWith("/cluster/jpmxcfs");
-        const result = isAnnouncement ? { status: 501, message: "not implemented" } : answers.shift();
-        setTimeout(() => (result.status ? failure : success)({ result }));
+        reply(isAnnouncement ? { status: 501, message: "not implemented" } : answers.shift());
       },
     },
   },

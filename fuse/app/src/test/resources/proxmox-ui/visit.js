@@ -1,9 +1,9 @@
 // A user's visit to the tab. TabScriptIT compares the log with visit.txt.
-/* global PVE, answers, click, dialogs, log, tick */
+/* global PVE, SILENCE, answers, choice, click, dialogs, log, tick, tickMillis */
 (async function () {
   const HTML = "<img alt=x>";
-  const settled = () => new Promise((resolve) => setTimeout(resolve, 4000)); // of the browser's virtual time
-  const answer = (...all) => answers.push(...all.map((data) => (data?.message ? data : { data })));
+  const pass = (millis) => new Promise((resolve) => setTimeout(resolve, millis)); // of the browser's virtual time
+  const answer = (...all) => answers.push(...all.map((data) => (data?.message || data === SILENCE ? data : { data })));
   const page = (older, ...changes) => ({ source: "node2", older, changes });
   const settings = [{ name: "description", before: HTML, after: "a & b" }, { name: "cores", after: "2" }];
   const row = { number: 7, time: 1, user: HTML, node: "n", object: `vm 100 ${HTML}`, action: "changed", settings };
@@ -23,7 +23,7 @@
     log(`--- ${title}`);
     answer(...answered);
     await act();
-    await settled();
+    await pass(4000);
   };
   let grid;
 
@@ -32,7 +32,7 @@
       log(panel(selected).ids.join(" "));
     }
   });
-  const starting = Array(6).fill({ status: 429, message: "starting" });
+  const starting = Array(9).fill({ status: 429, message: "starting" });
   await step("open, while the history starts", [...starting, page(7, undoable)], () => {
     grid = panel({ type: "qemu", vmid: 100 }).open("jpmxcfs-history");
   });
@@ -77,7 +77,8 @@
     { name: HTML, value: HTML, number: 7, changeName: "kqzmtwbr", time: 1, user: HTML },
     { name: "cores", value: "2", number: 0, changeName: "", time: 0, user: "" },
   ];
-  await step("blame", [{ settings: blame }], () => grid.press("blame"));
+  const removed = [{ ...blame[0], label: "Notes", shownValue: HTML }, { ...blame[0], name: "ha", value: "" }];
+  await step("blame", [{ settings: blame, removed }], () => grid.press("blame"));
   await step("filter, without a daemon", Array(2).fill({ status: 503, message: HTML }), () => grid.type("user", "bob"));
   await step("without the package on the other node", Array(2).fill({ status: 501, message: "no" }), () =>
     grid.press("reload"),
@@ -102,6 +103,7 @@
   await step("a new change appears, and older rows stay", [page(9, rule, grant)], tick);
   await step("nothing is new", [page(9, rule, grant)], tick);
   await step("following fails", Array(2).fill({ status: 503, message: "gone" }), tick);
+  await step("it works again", [page(9, rule, grant)], tick);
   const call = (method, route, parameters, rules) => ({
     request: { method, route, parameters, lists: [] },
     editsRules: !!rules,
@@ -133,9 +135,8 @@
   await step("the chosen node is dead, and another continues", [dead, page(2 ** 52 + 9), ofNode3], () => {
     grid = panel({ type: "qemu", vmid: 100 }).open("jpmxcfs-history");
   });
-  await step("blame from both", [{ settings: [blame[1]] }, { settings: [{ ...blame[1], user: "bob" }] }], () =>
-    grid.press("blame"),
-  );
+  const blamed = (user, remover) => ({ settings: [{ ...blame[1], user }], removed: [{ ...blame[1], user: remover }] });
+  await step("blame from both", [blamed("", ""), blamed("bob", "carol")], () => grid.press("blame"));
   await step("undo on the node of the row", [conflict], async () => {
     await grid.select(0);
     grid.press("undo");
@@ -146,7 +147,7 @@
   const memory = { name: "memory", label: "Memory", before: "512", after: "1024", shownAfter: "1 GiB" };
   const edit = { ...undoable, kind: "vm", user: "bob@pve", client: "192.0.2.9", request: `PUT /${HTML}` };
   Object.assign(edit, {
-    display: display(`VM 100 (${HTML})`, "Undo of bcdfghjk: Memory: a -> b, Tag cdfghjkl", { link: "100" }),
+    display: display(`VM 100 (${HTML})`, "Memory: a -> b, Tag cdfghjkl (undo of bcdfghjk)", { link: "100" }),
     task: { type: "qmconfig", id: "100", pid: 42 },
     settings: [memory, settings[1]],
     choices: ["memory", "cores"],
@@ -231,10 +232,53 @@
     await grid.select(1);
     grid.press("undo");
   });
-  const warning = `node2 does not record now: ${HTML}`;
+  const warning = `the history on node2 is not up to date: ${HTML}`;
   const warned = { ...page(7, hidden), warning, notes: [warning] };
   await step("the node stops recording", [warned], () => grid.press("reload"));
   await step("the warning stays with the older rows of another node", [page(0)], () => grid.press("older"));
-  await step("it records again", [{ ...page(0, hidden), warning: "" }], tick);
+  const logState = () => {
+    const list = grid.rows.length ? `rows: ${grid.rows.length}` : `no rows, "${grid.emptyText ?? ""}"`;
+    const banner = grid.down("#trouble").hidden ? "no banner" : "a banner";
+    log(`${banner}; ${list}; Undo is ${grid.down("#undo").disabled ? "disabled" : "enabled"}`);
+  };
+  const state = async (title, answered, act) => {
+    await step(title, answered, act);
+    logState();
+  };
+  await state("no undo is offered meanwhile", [], () => grid.select(0));
+  await state("it records again", [{ ...page(0, hidden), warning: "" }], tick);
+  const stopped = Array(2).fill({ status: 503, message: "jpmxcfs on node2 is stopped" });
+  await state("its daemon stops", stopped, tick);
+  await state("the banner is the same after Reload", stopped, () => grid.press("reload"));
+  await state("a list is empty only if a node says so", [page(0)], tick);
+  const refused = { status: 409, message: "there is no guest 100" };
+  await state("an error gets the name of its node", [refused, refused], tick);
+
+  // The node begins to hang just after an answer.
+  const hang = async () => {
+    tick();
+    await pass(10000 - tickMillis);
+    log("10 s have passed");
+    logState();
+    await pass(30000);
+  };
+  const ofOne = async (title) => {
+    await step(title, [page(0, hidden)], tick);
+    await grid.select(0);
+  };
+  await ofOne("a row is selected");
+  const absent = { status: 503, message: "jpmxcfs on node1 is stopped" };
+  await state("the only node with a history hangs", [SILENCE, absent, SILENCE], hang);
+  await state("it is only slow", [SILENCE, absent, page(0, hidden)], tick);
+  choice.continuing = "node2";
+  const untilGap = { ...page(2 ** 52 + 9, hidden), source: "node1" };
+  await state("the browser's node has the newest changes, too", [SILENCE, untilGap], tick);
+  await ofOne("the node answers again");
+  choice.answer = SILENCE;
+  await state("the browser's node hangs", [], hang);
+  choice.answer = { status: 501, message: "not implemented" };
+  await ofOne("a node with an older package does not say which node answers");
+  choice.answer = { status: 500, message: "Unable to load access control list" };
+  await state("Proxmox does not know the user's privileges", [], tick);
   log(`images: ${document.images.length}`);
 })();

@@ -106,7 +106,8 @@ final class HistoryServices {
                         addTabHandlers()::periods,
                         this::lastingChanges,
                         daemon::renewAnnouncement,
-                        System::nanoTime);
+                        System::nanoTime,
+                        TabWatch.RUN_MAX);
     }
 
     private static Optional<String> given(String option) {
@@ -198,7 +199,6 @@ final class HistoryServices {
                         settings.nodeName(),
                         history,
                         files,
-                        this::whyOutdated,
                         () -> HistoryTab.Notes.of(daemon.status()),
                         () -> UndoPlan.numberedBy(daemon.status()),
                         HistoryTab.WORK_MAX);
@@ -213,13 +213,6 @@ final class HistoryServices {
                 request ->
                         HistoryTab.findings(request.user(), () -> Findings.of(findings.faults())));
         return tab;
-    }
-
-    /** An observer that has lost track may take a guest for the earlier one with its id. */
-    private Optional<String> whyOutdated() {
-        return settings.role() == Role.OBSERVER
-                ? daemon.status().whyNotRecording()
-                : Optional.empty();
     }
 
     /** A view that is rebuilt covers other periods for a while, without any change. */

@@ -39,6 +39,8 @@ import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.status.AuthorStatus;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.ShellWord;
@@ -49,8 +51,6 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * waits for each answer, so none takes long, and none starts a program of Proxmox. Any thread.
  *
  * @param node the name of this node
- * @param whyOutdated present while an observer has lost track, and so may take a guest for the
- *     earlier one with its id
  * @param notes see {@link TabChanges#notes}
  * @param numberedBy see {@link UndoPlan#numberedBy}
  * @param workMax after which a request is refused
@@ -59,7 +59,6 @@ public record HistoryTab(
         String node,
         HistoryService history,
         SharedFiles tree,
-        Supplier<Optional<String>> whyOutdated,
         Supplier<Notes> notes,
         Supplier<Optional<String>> numberedBy,
         Duration workMax) {
@@ -79,13 +78,25 @@ public record HistoryTab(
     /**
      * What a list may lack.
      *
+     * @param isBehindProxmox whether Proxmox on this node may have a newer configuration. Its
+     *     privileges for a guest may then be those of a later guest with the same id.
      * @param ofAuthors sentences about the nodes whose changes have no user
      */
-    public record Notes(Optional<String> whyNotRecording, List<String> ofAuthors) {
+    public record Notes(
+            Optional<String> whyNotRecording, boolean isBehindProxmox, List<String> ofAuthors) {
         public static Notes of(NodeStatus status) {
             AuthorStatus authors = status.order().authors();
-            return new Notes(
-                    status.whyNotRecording(), authors == null ? List.of() : authors.remarks());
+            List<String> remarks = authors == null ? List.of() : authors.remarks();
+            Optional<String> reason = status.whyNotRecording();
+            // Without quorum pmxcfs stands still, so its observer has all that it has.
+            if (reason.equals(PmxcfsState.NO_QUORUM.trouble())) {
+                return new Notes(
+                        Optional.of("pmxcfs has no quorum (see 'pvecm status' there)"),
+                        false,
+                        remarks);
+            }
+            boolean isObserver = status.order().mode() == OrderStatus.Mode.OBSERVER;
+            return new Notes(reason, isObserver && reason.isPresent(), remarks);
         }
     }
 
@@ -96,13 +107,15 @@ public record HistoryTab(
 
     /** The same up to the next gap that another node covers. */
     public TabChanges changes(TabRequests.ListChanges asked) throws IOException {
-        return read(reader -> page(reader.view(), asked.user(), asked.query(), asked.elsewhere()));
+        Notes noted = notes.get();
+        return read(noted, workMax, reader -> page(reader.view(), asked, noted));
     }
 
     /** The periods for which this node can be asked now. */
     public List<Coverage.Period> periods() throws IOException {
         try {
-            return read(ANNOUNCEMENT_MAX, reader -> reader.view().coverage().periods());
+            return read(
+                    notes.get(), ANNOUNCEMENT_MAX, reader -> reader.view().coverage().periods());
         } catch (RefusedException | StartingException cannotAnswer) {
             return List.of();
         }
@@ -110,11 +123,17 @@ public record HistoryTab(
 
     /** Who set each present setting of a guest. */
     public TabBlame blame(TabUser user, long guest) throws IOException {
-        return read(reader -> {
-            HistoryView view = reader.view();
-            return TabBlame.of(
-                    node, view, present(view, user, guest), new AllowList(user, view, node));
-        });
+        return read(
+                notes.get(),
+                workMax,
+                reader -> {
+                    HistoryView view = reader.view();
+                    return TabBlame.of(
+                            node,
+                            view,
+                            present(view, user, guest),
+                            new AllowList(user, view, node));
+                });
     }
 
     /**
@@ -129,7 +148,7 @@ public record HistoryTab(
 
     /** The same, and announces the undo if that is asked for. */
     public TabUndo undo(TabRequests.PlanUndo asked) throws IOException {
-        return read(reader -> {
+        return readForUndo(reader -> {
             GuestLife guest = present(reader.view(), asked.user(), asked.guest());
             return tree.readInOneLook(files -> plan(reader, files, guest, asked));
         });
@@ -142,7 +161,7 @@ public record HistoryTab(
 
     /** The same, and announces the undo if that is asked for. */
     public TabPlan plan(TabRequests.PlanWholeUndo asked) throws IOException {
-        return read(reader -> tree.readInOneLook(files -> planWhole(reader, files, asked)));
+        return readForUndo(reader -> tree.readInOneLook(files -> planWhole(reader, files, asked)));
     }
 
     /** Deletes the note of a user's undo, if there is one. */
@@ -165,14 +184,23 @@ public record HistoryTab(
         return check.get();
     }
 
-    private <R> R read(HistoryService.Query<R> query) throws IOException {
-        return read(workMax, query);
+    /** A node that does not record may lack the present settings, or cannot change them. */
+    private <R> R readForUndo(HistoryService.Query<R> query) throws IOException {
+        Notes noted = notes.get();
+        refuseUnlessRecording(noted);
+        return read(noted, workMax, query);
     }
 
-    private <R> R read(Duration limit, HistoryService.Query<R> query) throws IOException {
-        Optional<String> reason = whyOutdated.get();
-        if (reason.isPresent()) {
-            throw new RefusedException(notRecording(reason.get()), "see 'jpmxcfs health' there");
+    private void refuseUnlessRecording(Notes noted) throws RefusedException {
+        if (noted.whyNotRecording().isPresent()) {
+            throw new RefusedException(notRecording(noted.whyNotRecording().get()), "");
+        }
+    }
+
+    private <R> R read(Notes noted, Duration limit, HistoryService.Query<R> query)
+            throws IOException {
+        if (noted.isBehindProxmox()) {
+            refuseUnlessRecording(noted);
         }
         try {
             return history.read(limit, query);
@@ -187,22 +215,21 @@ public record HistoryTab(
     }
 
     private String notRecording(String reason) {
-        return "the history on %s is not up to date, because that node does not record now: %s"
-                .formatted(node, reason);
+        return "the history on %s is not up to date: %s".formatted(node, reason);
     }
 
-    private TabChanges page(
-            HistoryView view, TabUser user, TabQuery query, List<Coverage.Period> elsewhere)
+    private TabChanges page(HistoryView view, TabRequests.ListChanges asked, Notes noted)
             throws IOException {
+        TabUser user = asked.user();
+        TabQuery query = asked.query();
         Subject subject = subject(view, user, query);
         ChangeQuery whole = ChangeQuery.of(subject, filter(query, OptionalLong.empty()));
         Optional<PageCursor> cursor = PageCursor.parse(query.before());
-        PageBounds bounds = PageBounds.of(view.coverage(), whole, cursor, elsewhere);
+        PageBounds bounds = PageBounds.of(view.coverage(), whole, cursor, asked.elsewhere());
         TabRows shown = new TabRows(user, new AllowList(user, view, node), view, query);
         List<TabChanges.Row> rows = new ArrayList<>();
         OptionalLong stop = addRows(shown, subject, bounds, rows);
         boolean isContinued = cursor.filter(PageCursor.BelowChange.class::isInstance).isPresent();
-        Notes noted = notes.get();
         Optional<String> warning = noted.whyNotRecording().map(this::notRecording);
         return new TabChanges(
                 node,

@@ -10,8 +10,8 @@ import org.jpmxcfs.fuse.history.change.ChangeMark;
  * @param changes the newest first
  * @param older the value of {@code before} for the next page; 0 at the end
  * @param notes sentences about missing changes, and about the nodes whose changes have no user
- * @param warning that the source does not record now, and why; empty while it records. It is also
- *     among the notes, which are all that an older script shows.
+ * @param warning that the source does not record now, and why; empty while it records. The source
+ *     then plans no undo. It is also among the notes, which are all that an older script shows.
  * @param hasUnsearched whether the filters cannot look into some changes, because their content is
  *     redacted or unreadable. Only the first page from each source says so.
  */

@@ -28,7 +28,9 @@ public final class TabWatch implements AutoCloseable {
     private static final Duration RENEW_EVERY = Duration.ofMinutes(1);
     private static final Duration START_AFTER = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
-    private static final long RUN_SECONDS_MAX = 20;
+
+    /** The script waits for pmxcfs, however long that hangs. */
+    public static final Duration RUN_MAX = Duration.ofSeconds(20);
 
     /** Keeps the status entry small. */
     private static final int PERIODS_MAX = 200;
@@ -44,12 +46,17 @@ public final class TabWatch implements AutoCloseable {
     private final Supplier<Optional<LastingChanges>> changes;
     private final BooleanSupplier renewal;
     private final LongSupplier nanoClock;
+    private final Duration runMax;
     private final BackgroundTask task =
             new BackgroundTask(
                     "tab-watch",
                     RENEW_EVERY.toNanos(),
                     this::look,
-                    (reason, cause) -> LOG.warn("the History tab does not work: {}", reason));
+                    (reason, cause) ->
+                            LOG.warn("the check of the History tab has failed: {}", reason));
+
+    /** What the script has found. A run that does not end says nothing about the tab. */
+    private volatile Optional<String> fault = Optional.empty();
 
     // Used by the task's thread only.
     private Optional<List<Coverage.Period>> announced = Optional.empty(); // empty if it is due
@@ -67,12 +74,14 @@ public final class TabWatch implements AutoCloseable {
             Periods periods,
             Supplier<Optional<LastingChanges>> changes,
             BooleanSupplier renewal,
-            LongSupplier nanoClock) {
+            LongSupplier nanoClock,
+            Duration runMax) {
         this.periods = periods;
         this.script = script;
         this.changes = changes;
         this.renewal = renewal;
         this.nanoClock = nanoClock;
+        this.runMax = runMax;
     }
 
     /** The first look comes a little later, when Proxmox's tools can connect. */
@@ -82,9 +91,8 @@ public final class TabWatch implements AutoCloseable {
 
     /** What {@code health} says; empty if the tab works or is not installed. Any thread. */
     public Optional<String> warning() {
-        return task.trouble().isEmpty() || Files.notExists(script)
-                ? Optional.empty()
-                : Optional.of("the History tab does not work: " + task.trouble());
+        return fault.filter(reason -> !Files.notExists(script))
+                .map(reason -> "the History tab does not work: " + reason);
     }
 
     /** Looks now, in the calling thread. */
@@ -128,12 +136,16 @@ public final class TabWatch implements AutoCloseable {
                         .skip(Math.max(0, all.size() - PERIODS_MAX))
                         .map(one -> one.after() + "-" + one.last() + "@" + one.endMillis())
                         .collect(Collectors.joining(" ", "covers ", ""));
-        ProgramRun run = ProgramRun.of(List.of("perl", script.toString(), text), RUN_SECONDS_MAX);
+        ProgramRun run =
+                ProgramRun.of(List.of("perl", script.toString(), text), runMax.toSeconds());
         if (run.status() != 0) {
             // Warnings of Proxmox's modules come before the script's own line.
-            throw new UserException(
-                    run.text().lines().reduce(script + " has failed", (first, last) -> last));
+            String reason =
+                    run.text().lines().reduce(script + " has failed", (first, last) -> last);
+            fault = Optional.of(reason);
+            throw new UserException(reason);
         }
+        fault = Optional.empty();
         announced = Optional.of(all);
         renewedNanos = nanoClock.getAsLong();
     }

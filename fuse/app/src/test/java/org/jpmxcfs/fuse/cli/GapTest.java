@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Mode;
+import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.tab.HistoryTab;
 import org.junit.jupiter.api.AutoClose;
@@ -185,11 +186,27 @@ class GapTest {
     @Test
     void shouldNoteInTheTabThatAMemberIsCutOff() {
         assertEquals(
-                new HistoryTab.Notes(Optional.empty(), List.of()),
+                new HistoryTab.Notes(Optional.empty(), false, List.of()),
                 HistoryTab.Notes.of(TestStatus.of(Mode.COROSYNC, true, "")));
         assertEquals(
-                new HistoryTab.Notes(Optional.of("no quorum"), List.of()),
+                new HistoryTab.Notes(Optional.of("no quorum"), false, List.of()),
                 HistoryTab.Notes.of(TestStatus.of(Mode.COROSYNC, false, "")));
+    }
+
+    @Test
+    void shouldLetTheTabShowTheRowsOfAnObserverThatLacksOnlyQuorum() {
+        String noQuorum = PmxcfsState.NO_QUORUM.trouble().orElseThrow();
+        String hung = PmxcfsState.HUNG.trouble().orElseThrow();
+
+        assertEquals(
+                new HistoryTab.Notes(
+                        Optional.of("pmxcfs has no quorum (see 'pvecm status' there)"),
+                        false,
+                        List.of()),
+                HistoryTab.Notes.of(TestStatus.of(Mode.OBSERVER, false, noQuorum)));
+        assertEquals(
+                new HistoryTab.Notes(Optional.of(hung), true, List.of()),
+                HistoryTab.Notes.of(TestStatus.of(Mode.OBSERVER, false, hung)));
     }
 
     @Test

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AllowListTest {
     private static final String DB = ClusterStory.vm("node1", 101);
-    private static final String NOT_RECORDING =
-            "the history on node1 is not up to date, because that node does not record now: ";
+    private static final String NOT_RECORDING = "the history on node1 is not up to date: ";
     private static final String FIREWALL = "firewall/103.fw";
     private static final String ALL_GUESTS =
             "/vms/0=VM.Audit /vms/100=VM.Audit /vms/101=VM.Audit /vms/103=VM.Audit";
@@ -258,33 +256,59 @@ class AllowListTest {
     }
 
     @Test
-    void shouldNotAnswerWhileTheObserverHasLostTrack() {
-        HistoryTab tab =
-                new HistoryTab(
-                        "node1",
-                        null,
-                        null,
-                        () -> Optional.of("recording is paused"),
-                        null,
-                        Optional::empty,
-                        Duration.ZERO);
+    void shouldNotAnswerWhileTheObserverHasLostTrack() throws IOException {
+        HistoryTab tab = history.tabOn(history.tab().tree(), Optional.of("the disk is full"), true);
 
         RefusedException refused =
                 assertThrows(RefusedException.class, () -> tab.blame(OWNER, 100));
 
-        assertEquals(NOT_RECORDING + "recording is paused", refused.reason());
+        assertEquals(NOT_RECORDING + "the disk is full", refused.getMessage());
+        assertThrows(RefusedException.class, () -> tab.changes(OWNER, TabStory.ofGuest(100)));
+        assertEquals(List.of(), tab.periods());
     }
 
     @Test
-    void shouldWarnWithTheRowsOfAMemberThatDoesNotRecord() throws IOException {
-        HistoryTab recording = history.tab();
-        HistoryTab cutOff = history.tabOn(recording.tree(), Optional.of("no quorum"));
+    void shouldWarnWithTheRowsOfANodeWithoutQuorum() throws IOException {
+        TabChanges before = history.tab().changes(OWNER, TabStory.ofGuest(100));
 
-        TabChanges page = cutOff.changes(OWNER, TabStory.ofGuest(100));
+        TabChanges page = withoutQuorum().changes(OWNER, TabStory.ofGuest(100));
 
         assertEquals(NOT_RECORDING + "no quorum", page.warning());
         assertEquals(List.of(page.warning(), TabStory.NOTE), page.notes());
-        assertEquals("", recording.changes(OWNER, TabStory.ofGuest(100)).warning());
+        assertEquals("", before.warning());
+        assertFalse(page.changes().isEmpty());
+        assertEquals(before.changes(), page.changes());
+    }
+
+    @Test
+    void shouldGiveAUserWithoutPrivilegesNothingWithoutQuorum() throws IOException {
+        HistoryTab tab = withoutQuorum();
+        TabUser nobody = user("eve@pve", "/=");
+
+        List<Row> rows = tab.changes(nobody, TabStory.ofGuest(0)).changes();
+
+        assertEquals(List.of(), rows.stream().filter(row -> row.number() != 0).toList());
+        assertThrows(RefusedException.class, () -> tab.changes(nobody, TabStory.ofGuest(100)));
+        assertThrows(RefusedException.class, () -> tab.blame(nobody, 100));
+    }
+
+    @Test
+    void shouldPlanNoUndoWithoutQuorum() throws IOException {
+        HistoryTab tab = withoutQuorum();
+
+        RefusedException ofGuest =
+                assertThrows(
+                        RefusedException.class,
+                        () -> tab.undo(OWNER, 100, numbers.get("both"), List.of()));
+        RefusedException ofPool =
+                assertThrows(RefusedException.class, () -> tab.plan(AUDITOR, numbers.get("pool")));
+
+        assertEquals(NOT_RECORDING + "no quorum", ofGuest.reason());
+        assertEquals(NOT_RECORDING + "no quorum", ofPool.reason());
+    }
+
+    private HistoryTab withoutQuorum() throws IOException {
+        return history.tabOn(history.tab().tree(), Optional.of("no quorum"), false);
     }
 
     @Test

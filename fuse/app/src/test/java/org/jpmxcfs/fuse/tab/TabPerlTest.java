@@ -86,12 +86,60 @@ class TabPerlTest {
         "none=, localhost",
         "node2=1000, node2",
         "node3=1000, localhost",
-        "node1=990 node2=1000, node2",
-        "node1=500 node2=1000, node2",
-        "node1=1000 source=node2, node2"
+        "node1=990 node2=1000 of_node2=10-OPEN, node2",
+        "node1=500 node2=1000 of_node2=10-OPEN, node2",
+        "node1=1000 source=node2, node2",
+        "node2=1000 client=::ffff:2, node2"
     })
     void shouldForwardToANodeThatHasAHistory(String announced, String node) {
-        assertEquals(node, run("pveproxy", ("source " + announced).split(" ", -1)).out().strip());
+        assertEquals(node, forwardedTo(announced));
+    }
+
+    /** A node with an older package would send the request back. */
+    @Test
+    void shouldNotForwardFromOneStoppedDaemonToAnother() {
+        assertEquals("localhost", forwardedTo("node1=1000 node2=1000"));
+    }
+
+    /** A daemon that was killed has left its periods. */
+    @Test
+    void shouldNotForwardARequestASecondTime() {
+        assertEquals(
+                "localhost", forwardedTo("node1=1000 node2=1000 of_node2=10-OPEN client=::ffff:2"));
+    }
+
+    private String forwardedTo(String announced) {
+        String words = "source " + announced.replace("OPEN", Long.MAX_VALUE + "@0");
+        return run("pveproxy", words.split(" ", -1)).out().strip();
+    }
+
+    @Test
+    void shouldNameTheNodeThatAnswersWithoutAskingIt() {
+        assertEquals("{\"source\":\"node2\"}", call("source", "node2="));
+        assertEquals("{\"source\":\"node1\"}", call("source", "node1=", "node2="));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"changes", "node_changes", "guest_changes", "blame", "undo", "plan", "findings"})
+    void shouldAskForNothingIfThePrivilegesAreUnknown(String route) {
+        assertEquals(
+                "500 Proxmox on node1 cannot read your privileges from pmxcfs;"
+                        + " see 'jpmxcfs health' there\n",
+                call(route, "vmid=100", "change=1", "pmxcfs=stopped"));
+    }
+
+    @Test
+    void shouldBlameThePermissionsOfAGuestForWhoMayReadThem() throws IOException {
+        try (TabStory history = TabStory.in(directory)) {
+            history.save("carol@pve", WEB, "cores: 1\n");
+            history.save("carol@pve", "user.cfg", "acl:1:/vms/100:bob@pve:PVEVMUser:\n");
+            try (ControlServer server = new ControlServer(socket(), handlersOf(history.tab()))) {
+                server.start(false);
+
+                assertTrue(patiently("blame", "vmid=100", "role=Sys.Audit").contains("PVEVMUser"));
+                assertFalse(patiently("blame", "vmid=100").contains("PVEVMUser"));
+            }
+        }
     }
 
     /** 4503599627370516 asks for the version 20. */
@@ -110,13 +158,10 @@ class TabPerlTest {
     })
     void shouldForwardToTheNodeWhosePeriodReachesFurthestBack(String announced, String node)
             throws IOException {
-        String words =
-                "source node1=1000 node2=1000 node3=1000 "
-                        + announced.replace("OPEN", Long.MAX_VALUE + "@0");
         try (ServerSocketChannel own = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             own.bind(UnixDomainSocketAddress.of(socket()));
 
-            assertEquals(node, run("pveproxy", words.split(" ", -1)).out());
+            assertEquals(node, forwardedTo("node1=1000 node2=1000 node3=1000 " + announced));
         }
     }
 
@@ -319,7 +364,11 @@ class TabPerlTest {
     void shouldNameTheNodeWhoseDaemonIsStopped() {
         assertTrue(
                 call("changes", "node1=", "node2=").startsWith("503 jpmxcfs on node1 is stopped"));
-        assertTrue(call("changes", "node3=").startsWith("503 jpmxcfs on node3 is stopped"));
+        assertTrue(
+                call("changes", "node2=", "node3=").startsWith("503 jpmxcfs on node2 is stopped"));
+        assertEquals(
+                "503 the history is on node3, which node1 cannot reach; see 'pvecm status'\n",
+                call("changes", "node3="));
     }
 
     @Test
@@ -342,7 +391,8 @@ class TabPerlTest {
         String start = "use lib qw(%s %s); use StandIns;\n".formatted(MODULES, STAND_INS);
         String watching = Files.readString(Path.of("../src/proxmox-ui/watch.pl"));
         try (TabWatch watch =
-                new TabWatch(script, List::of, Optional::empty, () -> true, () -> 0)) {
+                new TabWatch(
+                        script, List::of, Optional::empty, () -> true, () -> 0, TabWatch.RUN_MAX)) {
             Files.writeString(script, start + watching);
             watch.attempt();
             Optional<String> gone = watch.warning();

@@ -52,6 +52,7 @@ class TabRoutesTest {
                 GET /nodes/{node} /nodes/{node} Sys.Audit
                 GET /nodes/{node}/plan /nodes/{node} Sys.Audit
                 POST /nodes/{node}/plan /nodes/{node} Sys.Audit
+                GET /source
                 """;
 
         assertEquals(new CommandRun(0, routes, ""), run("/usr/bin/pvedaemon", "routes"));

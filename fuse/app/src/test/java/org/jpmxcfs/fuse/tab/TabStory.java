@@ -61,17 +61,16 @@ record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
     }
 
     HistoryTab tabOn(SharedFiles files) {
-        return tabOn(files, Optional.empty());
+        return tabOn(files, Optional.empty(), false);
     }
 
-    /** The tab of a member, which answers also while it does not record. */
-    HistoryTab tabOn(SharedFiles files, Optional<String> whyNotRecording) {
+    /** See {@link HistoryTab.Notes}. */
+    HistoryTab tabOn(SharedFiles files, Optional<String> whyNotRecording, boolean isBehindProxmox) {
         return new HistoryTab(
                 "node1",
                 HistoryService.ofCommand(story.data, Optional::empty, Optional::empty),
                 files,
-                Optional::empty,
-                () -> new HistoryTab.Notes(whyNotRecording, List.of(NOTE)),
+                () -> new HistoryTab.Notes(whyNotRecording, isBehindProxmox, List.of(NOTE)),
                 Optional::empty,
                 Duration.ofMinutes(5));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +44,23 @@ class TabWatchTest {
                 die "no tab\\n" if -e '%1$s/broken';\
                 """
                         .formatted(directory));
-        watch = new TabWatch(script, this::readPeriods, () -> changes, this::renew, () -> nanos);
+        watch = watchOf(script, TabWatch.RUN_MAX);
         watch.attempt();
+    }
+
+    private TabWatch watchOf(Path script, Duration runMax) {
+        return new TabWatch(
+                script, this::readPeriods, () -> changes, this::renew, () -> nanos, runMax);
+    }
+
+    @Test
+    void shouldNotBlameTheTabWhileTheScriptWaitsForPmxcfs() throws IOException {
+        Path waiting = Files.writeString(directory.resolve("waiting.pl"), "<STDIN>;");
+        try (TabWatch besideHung = watchOf(waiting, Duration.ZERO)) {
+            besideHung.attempt();
+
+            assertEquals(Optional.empty(), besideHung.warning());
+        }
     }
 
     @Test

@@ -28,7 +28,7 @@ class TabScriptIT {
                                 "--disable-background-networking",
                                 "--disable-component-update",
                                 "--user-data-dir=" + profile,
-                                "--virtual-time-budget=400000",
+                                "--virtual-time-budget=800000",
                                 "--dump-dom",
                                 PAGES.resolve("panel.html").toUri().toString())
                         .requireSuccess()
