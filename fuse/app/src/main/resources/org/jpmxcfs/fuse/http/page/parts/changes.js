@@ -2,7 +2,7 @@
 import { html, nothing } from '../lib/lit-html.js';
 import { repeat } from '../lib/directives/repeat.js';
 import { address } from '../route.js';
-import { clock, day, moment } from '../text.js';
+import { clock, day } from '../text.js';
 import { undoButton } from './undo.js';
 
 /** Changes, as /changes tells them, under the days that they were made on. */
