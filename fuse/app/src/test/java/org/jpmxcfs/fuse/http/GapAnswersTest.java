@@ -59,6 +59,20 @@ class GapAnswersTest {
     }
 
     @Test
+    void shouldNameTheGapInTheChangeThatEndsIt() throws Exception {
+        ServedNode.Client client = node.login();
+
+        for (String route : List.of("/changes?about=100", "/versions?path=" + GUEST)) {
+            List<String> gaps = client.json(route).findValuesAsString("gap");
+
+            assertEquals(
+                    1,
+                    gaps.stream().filter(gap -> gap.startsWith("not recorded from")).count(),
+                    route);
+        }
+    }
+
+    @Test
     void shouldWarnInEachAnswerAboutThePresentWhileNothingIsRecorded() throws Exception {
         ServedNode.Client client = node.login();
         List<String> routes =

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -45,6 +46,18 @@ final class ChangePage {
                 file.paths().stream().allMatch(request::maySee)
                         ? Optional.of(file)
                         : Optional.empty());
+    }
+
+    /** Adds the words for the gap of the history that a change ends, if it ends one. */
+    static ObjectNode withGap(ObjectNode json, ChangeHead head, HistoryReader history)
+            throws IOException {
+        if (head.takeover().isPresent()) {
+            history.gaps().stream()
+                    .filter(gap -> gap.has(head.number()))
+                    .findFirst()
+                    .ifPresent(gap -> json.put("gap", gap.words(ZoneId.systemDefault())));
+        }
+        return json;
     }
 
     static ObjectNode withAuthor(ObjectNode json, ChangeHead head) {

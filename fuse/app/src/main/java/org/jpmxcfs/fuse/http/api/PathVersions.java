@@ -152,7 +152,7 @@ final class PathVersions {
         return found.stream().mapToLong(change -> change.head().number()).findFirst();
     }
 
-    ObjectNode json(Version version) {
+    ObjectNode json(Version version) throws IOException {
         ChangeHead head = version.change().head();
         ObjectNode json =
                 ChangePage.withAuthor(ChangeJson.of(head), head)
@@ -161,6 +161,6 @@ final class PathVersions {
                         .put("effect", version.effect());
         List<ChangeWords.Line> lines = query.words(ChangePage.visible(version.change(), request));
         ChangeJson.putSummary(json, lines.stream().limit(SUMMARY_LINES_MAX).toList());
-        return json;
+        return ChangePage.withGap(json, head, history);
     }
 }

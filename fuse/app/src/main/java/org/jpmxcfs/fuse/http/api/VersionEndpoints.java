@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.materializer.history.PathVersion;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Says which versions a path has, and which of them a moment means. */
@@ -33,7 +34,7 @@ record VersionEndpoints(ApiContext context) {
             ObjectNode answer = ApiJson.object().put("index", index).put("last", last);
             answer.set("start", json(start));
             Optional<Version> previous = versions.before(index + 1, 1).stream().findFirst();
-            answer.set("change", previous.map(versions::json).orElse(null));
+            answer.set("change", previous.isPresent() ? versions.json(previous.get()) : null);
             answer.put(
                     "previous",
                     Math.max(start.index(), previous.map(VersionEndpoints::number).orElse(0L)));
@@ -78,7 +79,10 @@ record VersionEndpoints(ApiContext context) {
             ObjectNode answer =
                     ApiJson.object()
                             .put("kind", isDirectory.map(VersionEndpoints::kind).orElse(null));
-            answer.putArray("versions").addAll(page.stream().map(versions::json).toList());
+            ArrayNode list = answer.putArray("versions");
+            for (Version version : page) {
+                list.add(versions.json(version));
+            }
             if (found.size() > limit) {
                 return ApiJson.answer(answer.put("next", number(page.get(limit - 1))));
             }
@@ -107,7 +111,7 @@ record VersionEndpoints(ApiContext context) {
             Optional<PathVersion> state = read(path, index, request, history);
             answer.set("state", state.map(VersionEndpoints::json).orElse(null));
             Optional<Version> version = versions.at(index);
-            answer.set("change", version.map(versions::json).orElse(null));
+            answer.set("change", version.isPresent() ? versions.json(version.get()) : null);
             if (version.isPresent()) {
                 long previous =
                         state.isEmpty()

@@ -72,7 +72,7 @@ record ViewEndpoints(ApiContext context) {
                 ObjectNode json =
                         ChangePage.withAuthor(ChangeJson.of(change, lines), change.head());
                 chars += json.toString().length();
-                changes.add(json);
+                changes.add(ChangePage.withGap(json, change.head(), history));
             }
         }
         view.unsearched(query).ifPresent(sentence -> answer.put("unsearched", sentence));

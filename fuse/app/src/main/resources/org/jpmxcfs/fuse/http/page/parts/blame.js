@@ -1,7 +1,6 @@
 /** The settings of a guest or a file, each with the change that set or removed it. */
 import { html } from '../lib/lit-html.js';
-import { moment } from '../text.js';
-import { signature } from './changes.js';
+import { momentOf, signature } from './changes.js';
 import { listed } from './waiting.js';
 
 /**
@@ -9,17 +8,17 @@ import { listed } from './waiting.js';
  *
  * @param addressOf gives the URL of the changes of a setting
  */
-export function blameList({ settings, removed }, addressOf) {
+export function blameList({ guest, settings, removed }, addressOf) {
   const row = ({ label, setting, value, lastValue, change }) => html`
     <li class=${value === null ? 'removed' : ''}>
       <a href=${addressOf(setting)}>
         <b>${label}</b>
         <code>${value ?? html`(removed) <del>${lastValue}</del>`}</code>
-        <span class="who">${change ? html`#${change.index} ${change.changeName}, ${moment(change.timeMillis)}, ${signature(change)}` : 'older than the history'}</span>
+        <span class="who">${change ? html`#${change.index} ${change.changeName}, ${momentOf(change)}, ${signature(change)}` : 'older than the history'}</span>
       </a>
     </li>`;
   return listed(
     [...settings, ...removed].filter(({ internal }) => !internal),
     all => html`<ul class="blame">${all.map(row)}</ul>`,
-    'There are no settings at this moment.');
+    guest ? 'There are no settings at this moment.' : 'The history knows no settings in this version. The time line shows who changed the file.');
 }

@@ -2,7 +2,7 @@
 import { html, nothing } from '../lib/lit-html.js';
 import { repeat } from '../lib/directives/repeat.js';
 import { address } from '../route.js';
-import { clock, day } from '../text.js';
+import { clock, day, moment } from '../text.js';
 import { undoButton } from './undo.js';
 
 /** Changes, as /changes tells them, under the days that they were made on. */
@@ -23,8 +23,8 @@ function changeRow(change) {
   return html`
     <li class="undoable">
       <a class="change" href=${differenceAddress(change)}>
-        <time datetime=${new Date(change.timeMillis).toISOString()}>${clock(change.timeMillis)}</time>
-        <span class="summary">${change.summary.map(({ object, what }) => html`<span><b>${object}</b> ${what}</span>`)}</span>
+        <time datetime=${new Date(change.timeMillis).toISOString()}>${clockOf(change)}</time>
+        <span class="summary">${gapText(change)}${change.summary.map(({ object, what }) => html`<span><b>${object}</b> ${what}</span>`)}</span>
         <span class="who">${signature(change)} #${change.index} ${change.changeName}</span>
       </a>
       ${undoButton(change)}
@@ -61,18 +61,38 @@ export function guestText(name) {
 /** What stands for the node in entries from before there was a cluster, where no name is known. */
 const NO_NODE = '0';
 
+/** Whether a change is the difference that a gap has left. Its time is only the end of that gap. */
+function isUnexplained({ takeover, by }) {
+  return takeover !== undefined && !by;
+}
+
+/** The time of day of a change. */
+export function clockOf(change) {
+  return isUnexplained(change) ? 'unknown' : clock(change.timeMillis);
+}
+
+/** The day and time of a change. */
+export function momentOf(change) {
+  return `${isUnexplained(change) ? 'before ' : ''}${moment(change.timeMillis)}`;
+}
+
+/** The gap of the history that ends with a change; nothing if there is none. */
+export function gapText({ gap }) {
+  return gap ? html`<span class="gap warn">${gap}</span>` : nothing;
+}
+
 /** Who made a change of /changes or /blame, and on which node; where nobody knows who, only the node. */
-export function signature({ author, nodeName }) {
-  const node = nodeName === NO_NODE ? '' : nodeName;
-  if (!author) {
+export function signature(change) {
+  const node = change.nodeName === NO_NODE || isUnexplained(change) ? '' : change.nodeName;
+  if (!change.author) {
     return node ? html`<b>${node}</b>` : 'unknown';
   }
-  return html`<b>${author}</b>${node && ` on ${node}`}`;
+  return html`<b>${change.author}</b>${node && ` on ${node}`}`;
 }
 
 /** The name of who made a change, else of the node that it was made on. */
-export function person({ by, nodeName }) {
-  return by?.user ?? nodeName;
+export function person(change) {
+  return change.by?.user ?? (isUnexplained(change) ? 'unknown' : change.nodeName);
 }
 
 /** The words of a change in a line of plain text. */

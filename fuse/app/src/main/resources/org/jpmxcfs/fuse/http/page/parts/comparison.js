@@ -1,8 +1,8 @@
 /** The choice of a version of a file or directory, and what differs between two. */
 import { html, nothing } from '../lib/lit-html.js';
 import { live } from '../lib/directives/live.js';
-import { counted, moment } from '../text.js';
-import { person } from './changes.js';
+import { counted } from '../text.js';
+import { momentOf, person } from './changes.js';
 import { diff } from './diff.js';
 import { listed } from './waiting.js';
 
@@ -36,7 +36,7 @@ export function versionChoice(label, { versions, original }, at, chosen, on) {
 }
 
 function versionText(change) {
-  return change ? `${moment(change.timeMillis)}, ${person(change)}, #${change.index}` : 'the start of the history';
+  return change ? `${momentOf(change)}, ${person(change)}, #${change.index}` : 'the start of the history';
 }
 
 /** What /compare tells. */

@@ -5,7 +5,7 @@ import { answerTo, redraw } from '../answers.js';
 import { amend } from '../route.js';
 import { moment } from '../text.js';
 import { isSilent, whyNotRecording } from './banner.js';
-import { summaryText } from './changes.js';
+import { momentOf, summaryText } from './changes.js';
 import { timeField } from './fields.js';
 
 /** The entry that the slider was moved to, and whether forwards, until the node has named the change there. */
@@ -54,6 +54,6 @@ function then(here) {
     return nothing;
   }
   return here.change
-    ? html`<b>${moment(here.change.timeMillis)}</b> <span class="quiet">${summaryText(here.change)}</span>`
+    ? html`<b>${momentOf(here.change)}</b> <span class="quiet">${summaryText(here.change)}</span>`
     : html`<b>Before the first recorded change</b>`;
 }

@@ -3,9 +3,9 @@ import { html, nothing } from '../lib/lit-html.js';
 import { answerTo, listOf, redraw } from '../answers.js';
 import { askText } from '../api.js';
 import { address, amend, amended } from '../route.js';
-import { moment, size } from '../text.js';
+import { size } from '../text.js';
 import { blameList } from './blame.js';
-import { guestText, pathText, signature } from './changes.js';
+import { guestText, momentOf, pathText, signature } from './changes.js';
 import { differences, versionChoice } from './comparison.js';
 import { proposeRestore } from './restore.js';
 import { timeline } from './timeline.js';
@@ -51,7 +51,7 @@ function stateText({ path, state, change }) {
   const word = state?.kind === 'directory' ? 'last change' : change?.effect;
   return html`
     ${what}${state && state.path !== path ? html`, at ${pathText(state.path)}` : nothing}${change
-      ? html`, ${word} ${moment(change.timeMillis)} by ${signature(change)}`
+      ? html`, ${word} ${momentOf(change)} by ${signature(change)}`
       : nothing}`;
 }
 

@@ -1,8 +1,8 @@
 /** The versions of one file or directory, the newest first; choosing one shows what its change did. */
 import { html, nothing } from '../lib/lit-html.js';
 import { amend, amended } from '../route.js';
-import { clock, day } from '../text.js';
-import { signature, summaryText } from './changes.js';
+import { day } from '../text.js';
+import { clockOf, gapText, signature, summaryText } from './changes.js';
 import { moreButton } from './waiting.js';
 
 /**
@@ -19,7 +19,8 @@ export function timeline(list, chosen) {
       ${versions.map((version, at) => html`
         ${at > 0 && day(version.timeMillis) === day(versions[at - 1].timeMillis) ? nothing : html`<li class="day">${day(version.timeMillis)}</li>`}
         ${link({ to: version.after }, version.index === chosen?.change?.index, html`
-          <span class="mark ${version.effect}">${version.effect}</span> <time>${clock(version.timeMillis)}</time>
+          <span class="mark ${version.effect}">${version.effect}</span> <time>${clockOf(version)}</time>
+          ${gapText(version)}
           <span class="name" title=${summaryText(version)}>${summaryText(version)}</span>
           <span class="who">${signature(version)} #${version.index} ${version.changeName}</span>`)}`)}
       ${original ? link({ to: original.index, show: 'content' }, chosen?.change === null, html`<span class="mark">original</span> <span class="who">older than the history</span>`) : nothing}
