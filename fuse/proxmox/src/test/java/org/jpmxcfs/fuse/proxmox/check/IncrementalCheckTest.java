@@ -24,6 +24,8 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
 import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,6 +109,20 @@ class IncrementalCheckTest {
         save("nodes/a/lrm_status", "{}");
 
         assertSame(first, follower.faults());
+    }
+
+    @Test
+    void shouldFollowAFileThatIsRenamedAwayAndBack() throws IOException {
+        TreeCheck follower = new TreeCheck(node::tree, "a");
+        save(GUEST, "scsi0: gone:vm-100-disk-0\n");
+        List<Finding> present = findings(follower.faults());
+        assertFalse(present.isEmpty());
+
+        node.sequencer().submit(new Mutation.Rename(Location.of(GUEST), Location.of("bak")));
+        assertEquals(List.of(), follower.faults());
+
+        node.sequencer().submit(new Mutation.Rename(Location.of("bak"), Location.of(GUEST)));
+        assertEquals(present, findings(follower.faults()));
     }
 
     @Test
