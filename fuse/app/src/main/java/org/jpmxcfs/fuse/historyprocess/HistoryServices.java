@@ -157,6 +157,7 @@ final class HistoryServices {
                         history.data(),
                         tree::caughtUp,
                         daemon::awaitChangeAfter,
+                        daemon::hasLastingChangeAfter,
                         files,
                         daemon::newestLogLines,
                         handlers,

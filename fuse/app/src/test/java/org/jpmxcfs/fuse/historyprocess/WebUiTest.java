@@ -111,6 +111,7 @@ class WebUiTest {
                                 null,
                                 node::tree,
                                 null,
+                                null,
                                 node.files(),
                                 null,
                                 null,

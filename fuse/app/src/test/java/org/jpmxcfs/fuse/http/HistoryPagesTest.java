@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** The history, and restorations, over the web interface. */
@@ -226,6 +228,27 @@ class HistoryPagesTest {
                             .map(line -> line.replaceAll(".*\"path\":\"([^\"]*)\".*", "$1"))
                             .toList();
             assertEquals(List.of("b", "a"), seen);
+        }
+    }
+
+    /** The daemon may judge the newest entry only after it has shown it. */
+    @ParameterizedTest
+    @CsvSource({"true, newest", "false, older"})
+    void shouldReadNoStepsForEditsWhileTheDaemonKnowsNoLastingChange(
+            boolean isOfEdits, String first) throws Exception {
+        // given
+        long start = client.json("/tree").get("index").asLong();
+        node.submit(new Mutation.Create(Location.of("older")));
+        node.submit(new Mutation.Create(Location.of("newest")));
+        node.deniesLastingChange.set(true);
+
+        // when
+        try (Stream<String> lines =
+                client.lines("/api/v1/watch?edits=" + isOfEdits + "&since=" + start)) {
+            String event = lines.filter(line -> line.startsWith("data:")).findFirst().orElse("");
+
+            // then
+            assertTrue(event.contains("\"path\":\"" + first + '"'), event);
         }
     }
 

@@ -24,6 +24,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -70,6 +71,9 @@ final class ServedNode implements AutoCloseable {
     final List<String> logged = new CopyOnWriteArrayList<>();
     final AtomicInteger lookCount = new AtomicInteger();
 
+    /** Whether the daemon's next answer is that only locks and the status of HA have changed. */
+    final AtomicBoolean deniesLastingChange = new AtomicBoolean();
+
     ServedNode(Path directory) throws IOException {
         DataDirectory data = new DataDirectory(directory);
         node = StoppedNode.open(data, System.err::println);
@@ -94,6 +98,7 @@ final class ServedNode implements AutoCloseable {
                         data,
                         this::servedTree,
                         (index, limit) -> servedTree().appliedIndex(),
+                        index -> !deniesLastingChange.getAndSet(false),
                         new SequencedFiles(this::countedTree, node.sequencer()),
                         count -> servedTree().clusterLog().newest(count),
                         handlers,

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
@@ -33,13 +34,14 @@ import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * The parts of a node that the web interface uses. {@code log} returns the newest lines first, at
- * most so many.
+ * most so many. A lasting change is any but those of locks and of the status of HA services.
  */
 public record ApiContext(
         String nodeName,
         DataDirectory data,
         Supplier<Tree> tree,
         AppliedIndex applied,
+        LongPredicate hasLastingChangeAfter,
         SequencedFiles files,
         IntFunction<List<LogLine>> log,
         Handlers handlers,

@@ -70,16 +70,38 @@ final class Feed implements AutoCloseable {
     /** A watching client. Once it is added, only the thread of the feed uses it. */
     private static final class Watcher {
         private final ApiRequest request;
+        private final Predicate<String> files;
         private final Selection wanted;
         private EventStream stream;
         private long last; // changes up to this entry were sent, or not requested
+        private boolean hasPassedNext; // the entry after that one has seemed ephemeral so far
         private List<LogLine> log; // the newest lines that were sent, or not requested
 
-        Watcher(ApiRequest request, Selection wanted, long last, List<LogLine> log) {
+        Watcher(
+                ApiRequest request,
+                String path,
+                Predicate<String> files,
+                long last,
+                List<LogLine> log) {
             this.request = request;
-            this.wanted = wanted;
+            this.files = files;
+            this.wanted = new Selection(by -> true, files.and(it -> TreePaths.isWithin(it, path)));
             this.last = last;
             this.log = log;
+        }
+
+        long seen() {
+            return hasPassedNext ? last + 1 : last;
+        }
+
+        /** A selection has the locks and the status of HA services either all, or not at all. */
+        boolean wantsEphemeral() {
+            return files.test(TreePaths.LOCKS);
+        }
+
+        void continueAfter(long index) {
+            last = index;
+            hasPassedNext = false;
         }
     }
 
@@ -108,9 +130,7 @@ final class Feed implements AutoCloseable {
     WebResponse watch(
             ApiRequest request, String path, Predicate<String> files, OptionalLong since) {
         long last = since.orElseGet(context::appliedIndex);
-        Predicate<String> isWithin = file -> TreePaths.isWithin(file, path);
-        Selection wanted = new Selection(by -> true, isWithin.and(files));
-        Watcher watcher = new Watcher(request, wanted, last, context.log().apply(LINES));
+        Watcher watcher = new Watcher(request, path, files, last, context.log().apply(LINES));
         return WebResponse.events(stream -> add(watcher, stream));
     }
 
@@ -147,7 +167,11 @@ final class Feed implements AutoCloseable {
 
     private void tellChanges(List<Watcher> present) {
         long oldest = present.stream().mapToLong(one -> one.last).min().orElseThrow();
-        long now = context.applied().awaitAfter(oldest, AWAIT_MAX);
+        long seen = present.stream().mapToLong(Watcher::seen).min().orElseThrow();
+        long now = context.applied().awaitAfter(seen, AWAIT_MAX);
+        if (passEphemeral(present, oldest, now)) {
+            return;
+        }
         List<Watcher> behind = admitted(present.stream().filter(one -> one.last != now).toList());
         if (behind.isEmpty()) {
             return;
@@ -175,6 +199,25 @@ final class Feed implements AutoCloseable {
         }
     }
 
+    /**
+     * Passes over what HA writes every few seconds without opening the journal, if nobody wants it.
+     * The daemon shows an entry before it has judged it, so the newest one is asked for again.
+     */
+    private boolean passEphemeral(List<Watcher> present, long oldest, long now) {
+        if (oldest == now
+                || present.stream().anyMatch(one -> one.wantsEphemeral() || one.last > now)
+                || context.hasLastingChangeAfter().test(oldest)) {
+            return false;
+        }
+        for (Watcher watcher : present) {
+            if (watcher.last < now) {
+                watcher.last = now - 1;
+                watcher.hasPassedNext = true;
+            }
+        }
+        return true;
+    }
+
     /** Those whose token or session is still valid; the others are disconnected. */
     private List<Watcher> admitted(List<Watcher> some) {
         List<Watcher> admitted =
@@ -198,7 +241,7 @@ final class Feed implements AutoCloseable {
                 watcher.stream.send("change", Long.toString(change.index()), text);
             }
         });
-        watcher.last = now;
+        watcher.continueAfter(now);
     }
 
     private static void gap(Watcher watcher, long to) {
@@ -206,7 +249,7 @@ final class Feed implements AutoCloseable {
         long end = Math.max(watcher.last, to);
         String lost = "{\"from\":" + from + ",\"to\":" + end + "}";
         watcher.stream.send("gap", Long.toString(to), lost);
-        watcher.last = to;
+        watcher.continueAfter(to);
     }
 
     private void tellLog(List<Watcher> present) {

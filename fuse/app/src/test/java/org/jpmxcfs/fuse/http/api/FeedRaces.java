@@ -52,6 +52,7 @@ final class FeedRaces {
                     DATA,
                     this::tree,
                     (index, limit) -> tree().appliedIndex(),
+                    index -> true,
                     null,
                     count -> List.of(),
                     null,
