@@ -20,7 +20,6 @@ import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.history.service.LongerPathsException;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
-import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.status.ChangeTimes;
@@ -50,6 +49,7 @@ public record ApiContext(
         HistoryService history,
         Supplier<Optional<ProxmoxApi>> proxmox) {
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
+    private static final String SYSTEM_MOUNT = "/etc/pve";
 
     /** Tells how far the node has got, without loading its tree. */
     @FunctionalInterface
@@ -70,9 +70,7 @@ public record ApiContext(
         String path = TreePaths.normalized(typed);
         List<String> mounts =
                 typed.startsWith("/")
-                        ? List.of(
-                                status().daemon().mountPoint(),
-                                NodeConfig.Mount.POINT_OF_SYSTEM.toString())
+                        ? List.of(status().daemon().mountPoint(), SYSTEM_MOUNT)
                         : List.of();
         int start =
                 mounts.stream()
