@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A database that the original wrote, and what a mount shows for it. */
-final class RecordedTree {
+public final class RecordedTree {
     private static final Path RECORDED =
             Path.of("../mount/src/test/resources/conformance").toAbsolutePath();
     private static final Path SHOWN = RECORDED.resolve("config.db.tree.jsonl");
@@ -22,7 +22,7 @@ final class RecordedTree {
     private static final int PERMISSIONS = 07777;
 
     /** The recorded database. */
-    static final Path DATABASE = RECORDED.resolve("config.db");
+    public static final Path DATABASE = RECORDED.resolve("config.db");
 
     private RecordedTree() {}
 

@@ -204,7 +204,10 @@ public final class Browser implements AutoCloseable {
                     if (condition.test(texts)) {
                         return true;
                     }
-                    seen.set(texts.isEmpty() ? "the page has " + texts("main") : "it has " + texts);
+                    seen.set(
+                            texts.isEmpty()
+                                    ? "the page has " + texts("dialog") + texts("main")
+                                    : "it has " + texts);
                     return false;
                 });
     }

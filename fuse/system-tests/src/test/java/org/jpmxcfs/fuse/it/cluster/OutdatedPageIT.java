@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jpmxcfs.fuse.it.ObservedMachine;
 import org.jpmxcfs.fuse.it.RecordedPmxcfs;
@@ -18,13 +20,17 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OutdatedPageIT {
     private static final String SITE = "http://127.0.0.1:5411/#/";
-    private static final String STEP = "1-create";
+    private static final String STEP = "2-edit";
     private static final String NOT_RECORDED = "Nothing is recorded";
+    private static final String GAP = "not recorded from";
     private static final String FAILED = "cannot be read now";
 
     private RecordedPmxcfs pmxcfs;
     private ObservedMachine machine;
     private Browser browser;
+
+    /** A time while no observer ran. The guest's memory was changed in that gap. */
+    private Instant inGap;
 
     @BeforeAll
     void logIn() throws IOException {
@@ -34,12 +40,16 @@ class OutdatedPageIT {
         pmxcfs =
                 new RecordedPmxcfs(
                         root.resolve("recording"), root.resolve("lib/pve-cluster/config.db"));
-        pmxcfs.commitUpTo("0-start");
-        mount("0-start");
-        machine.observe("--web");
+        pmxcfs.commitUpTo("1-create");
+        mount("1-create");
+        Process first = machine.observe();
+        first.destroy();
+        Workplace.awaitEnd(first.toHandle());
+        inGap = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         pmxcfs.commitUpTo(STEP);
         unmount();
         mount(STEP);
+        machine.observe("--web");
         browser = Browser.behind(machine.command(), root.resolve("browser"));
         browser.open(machine.jpmxcfs("web").lines().findFirst().orElseThrow());
         browser.awaitText(".change", "vm 100");
@@ -134,6 +144,24 @@ class OutdatedPageIT {
         // then
         browser.awaitText(".members .dot.well", "");
         browser.awaitNoText("body", "does not answer");
+    }
+
+    @Test
+    void shouldWarnOfATimeInAGapInTheComparisonAndInThePreview() {
+        // when
+        browser.open(SITE + "files/nodes/node1/qemu-server/100.conf?from=" + inGap);
+
+        // then
+        browser.awaitText(".diff .removed", "memory: 2048");
+        browser.awaitText(".detail .warning", GAP);
+
+        // when
+        browser.click(".side:first-child .restore");
+
+        // then
+        browser.awaitText("dialog .diff .added", "memory: 2048");
+        browser.awaitText("dialog .warning", GAP);
+        browser.click("dialog footer button");
     }
 
     private void mount(String step) {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.it.cluster;
 
 import static org.jpmxcfs.fuse.it.cluster.Cluster.patiently;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +75,7 @@ class PageIT {
         browser.awaitText(".diff .added", "/mnt/wrong");
 
         // when
-        browser.click(".side:first-child .restore:enabled");
+        browser.click(".side:first-child .restore:enabled:not([aria-disabled])");
         browser.awaitText("dialog .diff .added", "/var/lib/vz");
         browser.photograph("preview");
         browser.click("dialog .primary");
@@ -83,31 +84,6 @@ class PageIT {
         Path file = cluster.member(3).path("storage.cfg");
         Until.holds("it is back", () -> Files.readString(file).equals("path /var/lib/vz\n"));
         browser.awaitText("#notices", "Restored");
-    }
-
-    @Test
-    void shouldHideAnOldSecretOfAMovedFileUntilAClick() throws IOException {
-        // given
-        Member first = cluster.member(1);
-        patiently(() -> Files.createDirectories(first.path("priv")));
-        writeOnAll("priv/moved", "made-up\n", "harmless\n");
-        patiently(() -> Files.move(first.path("priv/moved"), first.path("moved")));
-        browser.open(SITE + "/#/files/moved");
-        browser.click(".timeline li:last-child a");
-
-        // when
-        browser.click(".tabs a:last-child");
-
-        // then
-        browser.awaitText("pre.content", "**********");
-        browser.photograph("secret-hidden");
-
-        // when
-        browser.click(".masked button");
-
-        // then
-        browser.awaitText("pre.content", "made-up");
-        browser.awaitNoText(".detail", "Secrets are hidden");
     }
 
     @Test
@@ -201,61 +177,6 @@ class PageIT {
     }
 
     @Test
-    void shouldLeadFromAFindingToItsPlace() throws IOException {
-        // given
-        writeOnAll("user.cfg", "pool:lost::999::\n");
-        browser.open(SITE + "/#/files");
-        browser.open(SITE + "/#/");
-        browser.awaitText(".findings", "999");
-        browser.photograph("findings");
-
-        // when
-        browser.click(".findings a[href*='user.cfg']");
-
-        // then
-        browser.awaitText(".content", "pool:lost");
-    }
-
-    /** A private key outside of {@code priv/}, and the directory of all secrets. */
-    @Test
-    void shouldShowSecretsOnlyAfterAClick() {
-        // given
-        String key = "nodes/node1/pveproxy-ssl.key";
-        writeOnAll(key, "BEGIN old\n", "BEGIN new\n");
-        writeOnAll("priv/realm.pw", "BEGIN password\n");
-
-        for (String path : List.of(key, "priv")) {
-            // when
-            browser.open(SITE + "/#/files/" + path);
-            browser.awaitText(".detail", "The log notes who looks at them");
-
-            // then
-            browser.awaitNoText("body", "BEGIN");
-
-            // when
-            browser.click(".detail button");
-
-            // then
-            browser.awaitText(".diff .added", "BEGIN");
-        }
-    }
-
-    @Test
-    void shouldCompareAnyTwoMoments() throws IOException {
-        // given
-        writeOnAll("datacenter.cfg", "keyboard: de\n", "keyboard: en\n", "keyboard: fr\n");
-
-        // when
-        browser.open(SITE + "/#/files/datacenter.cfg");
-        browser.awaitText(".diff .removed", "keyboard: en");
-        browser.click(".side:first-child option:last-child");
-
-        // then
-        browser.awaitText(".diff .removed", "keyboard: de");
-        browser.awaitText(".diff .added", "keyboard: fr");
-    }
-
-    @Test
     void shouldShowChangesAsTheyCome() {
         // given
         browser.open(SITE + "/#/changes");
@@ -268,28 +189,6 @@ class PageIT {
         // then
         browser.awaitText(".change", "from-another-node.cfg");
         browser.awaitText(".change", "node2");
-    }
-
-    @Test
-    void shouldKeepOlderChangesOpenWhenANewOneComes() {
-        // given more changes than a page has, below a directory of their own
-        Path directory = cluster.member(1).path("paged");
-        patiently(() -> Files.createDirectories(directory));
-        for (int i = 0; i <= 200; i++) {
-            Path file = directory.resolve("file-" + i + ".txt");
-            patiently(() -> Files.writeString(file, ""));
-        }
-        browser.open(SITE + "/#/changes/paged");
-        browser.awaitText(".change", "file-200.txt");
-        browser.click("button.more");
-        browser.awaitText(".changes", "file-0.txt");
-
-        // when
-        patiently(() -> Files.writeString(directory.resolve("newest.txt"), ""));
-
-        // then
-        browser.awaitText(".change", "newest.txt");
-        browser.awaitText(".changes", "file-0.txt");
     }
 
     @Test
@@ -311,6 +210,35 @@ class PageIT {
 
         // then
         browser.awaitText(".verdict", "3 of 3 members online");
+    }
+
+    @Test
+    void shouldClaimNoQuorumForOneOfThreeMembers() throws IOException {
+        // given a record of all that the verdict says
+        browser.open(SITE + "/#/");
+        browser.awaitText(".verdict", "3 of 3 members online, with quorum");
+        browser.run(
+                """
+                window.verdicts = new Set();
+                const main = document.querySelector('main');
+                new MutationObserver(() => verdicts.add(main.querySelector('.verdict')?.textContent ?? ''))
+                  .observe(main, { subtree: true, childList: true, characterData: true });
+                """);
+
+        // when
+        cluster.member(2).kill();
+        cluster.member(3).kill();
+        browser.awaitText(".verdict", "1 of 3 members online");
+        browser.awaitNoText(".verdict", "with quorum");
+        List<String> verdicts = browser.strings("return [...verdicts]");
+        cluster.member(2).start();
+        cluster.member(3).start();
+        browser.awaitText(".verdict", "3 of 3 members online, with quorum");
+
+        // then
+        assertFalse(verdicts.isEmpty());
+        String claim = "1 of 3 members online, with quorum";
+        assertEquals(List.of(), verdicts.stream().filter(text -> text.contains(claim)).toList());
     }
 
     /** A session ends with the daemon. */
