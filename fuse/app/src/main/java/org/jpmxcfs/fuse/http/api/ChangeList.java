@@ -31,7 +31,7 @@ record ChangeList(ChangeQuery query, List<String> notes) {
                         history.resolve(request.moment("until")),
                         request.text("by", TEXT_LENGTH_MAX),
                         request::maySee);
-        OptionalLong index = history.view().changeAt(filter.until());
+        OptionalLong index = history.changeAt(filter.until());
         ChangeQuery query =
                 new ChangeQuery(
                         ViewEndpoints.guest(request, history, index)
@@ -81,7 +81,7 @@ record ChangeList(ChangeQuery query, List<String> notes) {
     private static List<String> notesOnId(GuestLife guest, HistoryReader history)
             throws IOException {
         List<String> others =
-                history.view().guests().withId(guest.path().id()).stream()
+                history.guestsWithId(guest.path().id()).stream()
                         .filter(other -> other.life() != guest.life())
                         .map(other -> Printable.line(other.toString()))
                         .toList();

@@ -26,7 +26,7 @@ final class ChangePage {
             return query;
         }
         ChangeFilter filter = query.filter();
-        long last = history.view().changeAt(filter.until()).orElse(Long.MAX_VALUE);
+        long last = history.changeAt(filter.until()).orElse(Long.MAX_VALUE);
         Moment until = Moment.after(Math.min(last, before.getAsLong() - 1));
         return query.withFilter(
                 new ChangeFilter(filter.since(), Optional.of(until), filter.by(), filter.path()));

@@ -104,7 +104,7 @@ final class PathVersions {
 
     /** A change may go on in other files after it has written this one. */
     private List<Version> around(long index) throws IOException {
-        long end = history.view().head(index).map(ChangeHead::number).orElse(index);
+        long end = history.endOfChangeAt(index);
         return before(end + 1, OVERLAPPING_MAX);
     }
 
@@ -125,22 +125,7 @@ final class PathVersions {
      * journal, it stays the same while other files change.
      */
     long present() throws IOException {
-        long index = history.start().index();
-        // A change without a row, such as that of a lock, still changes the content.
-        for (List<Change> newest :
-                List.of(
-                        history.newestChanges(query, 1),
-                        history.view().newest(query.includingQuiet(), 1))) {
-            for (Change change : newest) {
-                index =
-                        Math.max(
-                                index,
-                                change.files().isEmpty()
-                                        ? change.head().number()
-                                        : new Version(change).after());
-            }
-        }
-        return index;
+        return Math.max(history.start().index(), history.lastEntryOf(query));
     }
 
     /** The number of the first change from an entry on; empty if there is none. */

@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.Restoration;
@@ -282,6 +283,11 @@ public final class HistoryReader implements AutoCloseable {
                 .and(line -> others.stream().noneMatch(other -> other.existsAt(line.index())));
     }
 
+    /** See {@link GuestFinder#withId}. */
+    public List<GuestLife> guestsWithId(long id) throws IOException {
+        return view().guests().withId(id);
+    }
+
     /** In words, the parts that a guest had beside its configuration; empty if it had none. */
     public Optional<String> otherPartsOf(Subject.OfGuest subject, long index) throws IOException {
         return view().guests().otherParts(subject.guest(), index, index);
@@ -326,6 +332,29 @@ public final class HistoryReader implements AutoCloseable {
     /** See {@link HistoryView#countChangesAt}. */
     public long countChangesAt(List<Long> entries) throws IOException {
         return view().countChangesAt(entries);
+    }
+
+    /** See {@link HistoryView#changeAt}. */
+    public OptionalLong changeAt(Optional<Moment> moment) throws IOException {
+        return view().changeAt(moment);
+    }
+
+    /** The number of the change of which an entry is a step; the entry itself if it is none. */
+    public long endOfChangeAt(long index) throws IOException {
+        return view().head(index).map(ChangeHead::number).orElse(index);
+    }
+
+    /**
+     * The last entry that has changed the files of a query; 0 if there is none. A change without a
+     * row counts too, such as that of a guest's lock.
+     */
+    public long lastEntryOf(ChangeQuery query) throws IOException {
+        return Stream.of(newestChanges(query, 1), view().newest(query.includingQuiet(), 1))
+                .flatMap(List::stream)
+                .flatMap(change -> change.files().stream())
+                .mapToLong(ChangedFile::indexAfter)
+                .max()
+                .orElse(0);
     }
 
     /** The newest changes, oldest first. */
