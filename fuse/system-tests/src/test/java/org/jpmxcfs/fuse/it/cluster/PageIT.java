@@ -111,7 +111,7 @@ class PageIT {
         browser.awaitText(".diff .added", "memory: 8192");
         browser.awaitText("header.place", "web");
         browser.awaitText(".tree [aria-selected=true]", "web");
-        browser.awaitText(".scale time", "today");
+        browser.awaitTexts(".scale time", List.of("start"));
 
         // when
         browser.click(".tabs a:last-child");

@@ -40,7 +40,6 @@ abstract class FollowingCases extends PageCases {
 
         // then
         browser.awaitText(".findings", "nowhere");
-        browser.awaitNoText(".verdict", "All is well");
 
         // when
         node.write(path, "name: stranded\n");

@@ -31,6 +31,7 @@ abstract class VersionCases extends PageCases {
 
         // then
         awaitWholeFile(original);
+        browser.awaitNoText(".scale time", "start"); // but the time of the database's last write
         browser.click(BLAME);
         browser.awaitText(".blame li", "keyboard de older than the history");
 
