@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.Prerequisites;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
@@ -137,8 +138,8 @@ public final class Browser implements AutoCloseable {
                 "type into " + selector,
                 () -> {
                     WebElement field = driver.findElement(By.cssSelector(selector));
-                    field.clear();
-                    field.sendKeys(text);
+                    // clear() sends no event 'input', so the page could draw the old text again.
+                    field.sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.BACK_SPACE, text);
                     return true;
                 });
     }
