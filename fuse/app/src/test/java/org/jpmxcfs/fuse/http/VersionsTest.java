@@ -138,6 +138,49 @@ class VersionsTest {
     }
 
     @Test
+    void shouldCompareADirectoryWithItsEarlierVersionAndNotWithHalfASave() throws Exception {
+        long earlier = write(SDN.get(0), "# one\n");
+        write(SDN.get(0), "# two\n");
+
+        JsonNode previous = client.json("/version?path=sdn").get("previous");
+
+        assertEquals(earlier, previous.asLong());
+        assertEquals(
+                SDN.size(), client.json("/tree?path=sdn&at=" + previous).get("entries").size());
+    }
+
+    @Test
+    void shouldWarnOfASaveThatAnotherChangeLiesWithin() throws Exception {
+        node.submit(new Mutation.Truncate(Location.of(SDN.get(0)), 0));
+        long within = write(SDN.get(1), "# other\n");
+        node.submit(new Mutation.Write(Location.of(SDN.get(0)), 0, bytes("# late\n")));
+
+        JsonNode version = client.json("/version?path=sdn&at=" + within);
+
+        assertEquals(within, version.at("/change/after").asLong());
+        assertTrue(version.at("/warnings/0").asString().contains("half written"));
+    }
+
+    @Test
+    void shouldKeepTheLastWriteOfAFileBesideATaskThatEndsLater() throws Exception {
+        // given
+        Author task =
+                new Author(0, Author.NO_LOGIN, 7, "task UPID:node1", "alice@pve", "qmdestroy 103");
+        node.filesBy(task).replace("user.cfg", bytes("user:carol@pve:1:0::::::\n"));
+        long last = write("user.cfg", "user:dave@pve:1:0::::::\n");
+        node.filesBy(task).delete(GUEST);
+
+        // when
+        JsonNode version = client.json("/version?path=user.cfg");
+
+        // then
+        assertTrue(client.json("/versions?path=user.cfg").at("/versions/0/index").asLong() > last);
+        assertEquals(last, version.get("index").asLong());
+        assertEquals(
+                last, client.json("/version?path=user.cfg&at=now").at("/change/after").asLong());
+    }
+
+    @Test
     void shouldTellGuestsWithOneIdApartByNameAndByMoment() throws Exception {
         long edited = write(GUEST, "name: old-dns\nmemory: 640\n");
         node.filesBy(nextProcess()).delete(GUEST);

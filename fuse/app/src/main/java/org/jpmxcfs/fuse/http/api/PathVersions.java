@@ -2,10 +2,12 @@ package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -20,9 +22,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The versions of a file or directory: one for each change that {@code history PATH} lists. */
 final class PathVersions {
-    /** Changes that are searched for the one that has made a version. They may overlap. */
-    private static final int OVERLAPPING_MAX = 8;
-
     /** The most changes that count as one removal of a directory. */
     private static final int REMOVALS_MAX = 1_000;
 
@@ -41,7 +40,7 @@ final class PathVersions {
 
         /** The entry after which the path had this version. */
         long after() {
-            return change.files().stream().mapToLong(ChangedFile::indexAfter).max().orElseThrow();
+            return change.lastWrite();
         }
 
         String effect() {
@@ -92,24 +91,35 @@ final class PathVersions {
 
     /** The newest version after an entry; empty if no change has led to it. */
     Optional<Version> at(long index) throws IOException {
-        return around(index).stream().filter(version -> version.after() <= index).findFirst();
+        ChangeQuery ended = ChangePage.before(OptionalLong.of(index + 1), query, history);
+        return Stream.concat(
+                        history.lastWriter(ended).stream(),
+                        history.changesAcross(index, query).stream())
+                .map(Version::new)
+                .filter(version -> version.after() <= index)
+                .max(Comparator.comparingLong(Version::after));
     }
 
-    /** The version that was only partly written after an entry. */
+    /** A version that was only partly written after an entry. */
     Optional<Version> unfinishedAt(long index) throws IOException {
-        return around(index).stream()
+        return history.changesAcross(index, query).stream()
+                .map(Version::new)
                 .filter(version -> version.before() < index && index < version.after())
                 .findFirst();
     }
 
-    /** A change may go on in other files after it has written this one. */
-    private List<Version> around(long index) throws IOException {
-        long end = history.endOfChangeAt(index);
-        return before(end + 1, OVERLAPPING_MAX);
+    /**
+     * The entry of the version that a change has replaced. The entry just before the change would
+     * not do: a directory has the change's temporary file by then.
+     */
+    long previous(Version version, boolean isRemoval) throws IOException {
+        long start = history.start().index();
+        long before = isRemoval ? beforeRemoval(version) : version.before();
+        return Math.max(start, at(before).map(Version::after).orElse(start));
     }
 
     /** The entry before the removal that ends with a version. */
-    long beforeRemoval(Version last) throws IOException {
+    private long beforeRemoval(Version last) throws IOException {
         Version first = last;
         for (Version earlier : before(last.change().head().number(), REMOVALS_MAX)) {
             if (!earlier.isContinuedBy(first)) {

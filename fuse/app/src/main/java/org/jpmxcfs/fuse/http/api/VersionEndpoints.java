@@ -113,11 +113,7 @@ record VersionEndpoints(ApiContext context) {
             Optional<Version> version = versions.at(index);
             answer.set("change", version.isPresent() ? versions.json(version.get()) : null);
             if (version.isPresent()) {
-                long previous =
-                        state.isEmpty()
-                                ? versions.beforeRemoval(version.get())
-                                : version.get().before();
-                answer.put("previous", Math.max(history.start().index(), previous));
+                answer.put("previous", versions.previous(version.get(), state.isEmpty()));
             }
             List<String> warnings =
                     new ArrayList<>(

@@ -40,6 +40,11 @@ public record Change(
                 : cleanups.stream().filter(it -> it.dropped().key().equals(key)).toList();
     }
 
+    /** The last entry that changed one of its files. A task may go on in others afterwards. */
+    public long lastWrite() {
+        return files.stream().mapToLong(ChangedFile::indexAfter).max().orElse(head.number());
+    }
+
     /** This change with parts of its files in their place. */
     public Change withFiles(List<ChangedFile> parts) {
         return new Change(head, parts, reassignment, cleanups);

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,6 @@ import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.Restoration;
@@ -70,6 +70,12 @@ public final class HistoryReader implements AutoCloseable {
     private HistoryView view; // null until it is needed
     private OpenPast ownPast; // null until it is needed, and always if the service has a cache
     private boolean hasStreamed;
+
+    /** Reads the newest changes of some query, oldest first. */
+    @FunctionalInterface
+    private interface NewestChanges {
+        List<Change> read(int count) throws IOException;
+    }
 
     /** Chooses what to undo. */
     @FunctionalInterface
@@ -339,9 +345,18 @@ public final class HistoryReader implements AutoCloseable {
         return view().changeAt(moment);
     }
 
-    /** The number of the change of which an entry is a step; the entry itself if it is none. */
-    public long endOfChangeAt(long index) throws IOException {
-        return view().head(index).map(ChangeHead::number).orElse(index);
+    /** The changes of a query that had begun at an entry, and end after it. */
+    public List<Change> changesAcross(long index, ChangeQuery query) throws IOException {
+        List<Change> found = new ArrayList<>();
+        for (long number : view().numbersAcross(index)) {
+            found.addAll(view().newest(query.onlyChange(number), 1));
+        }
+        return found;
+    }
+
+    /** The change of a query that has written its files last. Another may have ended later. */
+    public Optional<Change> lastWriter(ChangeQuery query) throws IOException {
+        return lastWriter(count -> newestChanges(query, count));
     }
 
     /**
@@ -349,12 +364,25 @@ public final class HistoryReader implements AutoCloseable {
      * row counts too, such as that of a guest's lock.
      */
     public long lastEntryOf(ChangeQuery query) throws IOException {
-        return Stream.of(newestChanges(query, 1), view().newest(query.includingQuiet(), 1))
-                .flatMap(List::stream)
-                .flatMap(change -> change.files().stream())
-                .mapToLong(ChangedFile::indexAfter)
+        return Stream.of(
+                        lastWriter(query),
+                        lastWriter(count -> view().newest(query.includingQuiet(), count)))
+                .flatMap(Optional::stream)
+                .mapToLong(Change::lastWrite)
                 .max()
                 .orElse(0);
+    }
+
+    private static Optional<Change> lastWriter(NewestChanges source) throws IOException {
+        for (int count = 1; ; count *= 4) {
+            List<Change> newest = source.read(count);
+            Optional<Change> last =
+                    newest.stream().max(Comparator.comparingLong(Change::lastWrite));
+            if (newest.size() < count
+                    || newest.get(0).head().number() <= last.orElseThrow().lastWrite()) {
+                return last;
+            }
+        }
     }
 
     /** The newest changes, oldest first. */

@@ -8,7 +8,6 @@ import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.fuse.past.Moment;
 
 /**
  * The changes that a word selects if it is no guest and no path.
@@ -62,14 +61,7 @@ public record NamedChanges(ChangeQuery query, Meaning meaning) {
     }
 
     private static NamedChanges only(Change change, ChangeQuery all) {
-        long number = change.head().number();
-        ChangeQuery one =
-                all.withFilter(
-                        new ChangeFilter(
-                                Optional.of(Moment.after(number - 1)),
-                                Optional.of(Moment.after(number)),
-                                all.filter().by(),
-                                all.filter().path()));
+        ChangeQuery one = all.onlyChange(change.head().number());
         return new NamedChanges(
                 ChangeWords.of(change).isEmpty() ? one.includingQuiet() : one, Meaning.CHANGE);
     }

@@ -8,6 +8,7 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.RowSearch;
+import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
@@ -53,6 +54,16 @@ public record ChangeQuery(
 
     public ChangeQuery searching(Optional<String> text, Scope where) {
         return new ChangeQuery(subject, filter, setting, text, where, withQuiet, kinds);
+    }
+
+    /** The same for the change with a number, in place of its period. */
+    public ChangeQuery onlyChange(long number) {
+        return withFilter(
+                new ChangeFilter(
+                        Optional.of(Moment.after(number - 1)),
+                        Optional.of(Moment.after(number)),
+                        filter.by(),
+                        filter.path()));
     }
 
     /** The same for another subject. */

@@ -369,6 +369,14 @@ public final class HistoryView implements AutoCloseable {
                 entries.toString());
     }
 
+    /** The numbers of the changes that had begun at an entry, and end after it. */
+    public List<Long> numbersAcross(long entry) throws IOException {
+        return database.list(
+                "SELECT number FROM change_log WHERE number > ?1 AND +id <= ?1",
+                row -> row.number(1),
+                entry);
+    }
+
     /** The expander for the changes that a query finds. */
     public Expander expander(ChangeQuery query) throws IOException {
         return new ChangeSearch(database, query)::expand;
