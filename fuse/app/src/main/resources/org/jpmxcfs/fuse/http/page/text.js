@@ -56,7 +56,7 @@ export function counted(count, noun) {
 
 /** A remark of the node as a sentence. */
 export function sentence(text) {
-  return `${text.replace(/^[a-z]+ /, word => word[0].toUpperCase() + word.slice(1))}.`;
+  return `${text.replace(/^[a-z]+ /, word => word[0].toUpperCase() + word.slice(1)).replace(/\.$/, '')}.`;
 }
 
 /** Bytes: 412 B, 1.2 kB, 31 MB. */

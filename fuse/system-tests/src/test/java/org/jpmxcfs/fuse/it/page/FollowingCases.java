@@ -93,7 +93,7 @@ abstract class FollowingCases extends PageCases {
         browser.click(CONFIRM);
 
         // then
-        browser.awaitText("dialog .notice", "the outcome is unknown");
+        browser.awaitText("dialog .notice", "The outcome is unknown");
         assertEquals(configuration("undone-332", 512), read(path));
         assertEquals(List.of(), browser.texts(CONFIRM + ", #notices p"));
 
@@ -116,7 +116,7 @@ abstract class FollowingCases extends PageCases {
         browser.click(CONFIRM);
 
         // then
-        browser.awaitText("dialog .notice", "the outcome is unknown");
+        browser.awaitText("dialog .notice", "The outcome is unknown");
 
         // when
         requests.release();

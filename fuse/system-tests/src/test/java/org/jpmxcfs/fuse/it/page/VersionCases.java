@@ -221,6 +221,44 @@ abstract class VersionCases extends PageCases {
         browser.awaitText("pre.content", "**********");
     }
 
+    @Test
+    void shouldRestoreTheNamedVersionOfADirectoryAndNotHalfASave() throws IOException {
+        // given a link to the entry before the last step of a save, as a row of Changes has it
+        node.shell("mkdir saved; echo one > saved/a.cfg");
+        node.shell("echo two > saved/a.cfg.tmp.77; mv saved/a.cfg.tmp.77 saved/a.cfg");
+        long renamed = node.lastIndex();
+        node.load("files/saved?from=%d&to=%d".formatted(renamed - 1, renamed));
+
+        // when
+        browser.click(RESTORE_FIRST);
+        browser.click(CONFIRM);
+
+        // then
+        browser.awaitText("#notices", "Restored");
+        assertEquals("one\n", read("saved/a.cfg"));
+        assertFalse(Files.exists(node.path("saved/a.cfg.tmp.77")));
+    }
+
+    @Test
+    void shouldLeadFromAChangeOfSeveralFilesToAllOfThem() throws IOException {
+        // given
+        String guest = saveGuest(391, "several", 512);
+        node.write("several.cfg", "one\n");
+        long before = node.lastIndex();
+        node.shell("echo 'cores: 2' > \"$1\"; echo two > several.cfg", guest);
+        node.command("restore", node.path("").toString(), "--at=" + before, "--yes")
+                .requireSuccess();
+        node.load("changes");
+
+        // when
+        browser.click(".change");
+
+        // then
+        for (String file : List.of(guest, "several.cfg")) {
+            browser.awaitText(".detail .diff .path[title='" + file + "']", "");
+        }
+    }
+
     /** A private key outside of {@code priv/}, and the directory of all secrets. */
     @Test
     void shouldShowSecretsOnlyAfterAClick() throws IOException {
@@ -243,6 +281,13 @@ abstract class VersionCases extends PageCases {
 
             // then
             browser.awaitText(".diff .added", "BEGIN");
+
+            // when
+            node.go("changes");
+            node.go("files/" + path);
+
+            // then
+            browser.awaitText(".detail", "The log notes who looks at them");
         }
     }
 

@@ -31,19 +31,11 @@ function changeRow(change) {
     </li>`;
 }
 
-/** The difference of the one file of a change; of several, that of the guest among them, else that of the tree. */
-function differenceAddress({ files, firstIndex, index }) {
-  const pathOf = file => file.pathAfter ?? file.pathBefore;
-  const guests = files.filter(file => isGuestPath(pathOf(file)));
-  const [file] = [files, guests].find(some => some.length === 1) ?? [];
-  return file
-    ? address('files', pathOf(file), { from: file.indexBefore, to: file.indexAfter })
+/** The difference of the one file of a change; of several, that of the tree. */
+function differenceAddress({ files: [file, ...others], firstIndex, index }) {
+  return file && others.length === 0
+    ? address('files', file.pathAfter ?? file.pathBefore, { from: file.indexBefore, to: file.indexAfter })
     : address('files', '', { from: firstIndex - 1, to: index });
-}
-
-/** Whether a path is that of a guest's configuration. */
-function isGuestPath(path) {
-  return /^nodes\/[^/]+\/(qemu-server|lxc)\/\d+\.conf$/.test(path);
 }
 
 /** A path with its last name standing out, and the name of the guest that the file configures. */

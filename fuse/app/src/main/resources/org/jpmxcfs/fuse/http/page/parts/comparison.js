@@ -11,7 +11,7 @@ import { listed } from './waiting.js';
  *
  * @param at the chosen moment, if it is known
  * @param chosen what /version tells of it, which need not be a listed one; undefined while that is asked
- * @param on what to do when somebody would `pick` an entry, or `restore` the version with these words
+ * @param on what to do when somebody would `pick` an entry, or `restore` the entry with these words
  */
 export function versionChoice(label, { versions, original }, at, chosen, on) {
   const options = versions.map(version => ({ index: version.after, text: versionText(version) }));
@@ -31,7 +31,7 @@ export function versionChoice(label, { versions, original }, at, chosen, on) {
         </select>
       </label>
       <button class="restore" ?disabled=${chosen?.newest} aria-disabled=${chosen ? nothing : 'true'}
-        title=${chosen?.newest ? 'This is the newest recorded version' : nothing} @click=${() => chosen && on.restore(text)}>Restore…</button>
+        title=${chosen?.newest ? 'This is the newest recorded version' : nothing} @click=${() => chosen && on.restore(index, text)}>Restore…</button>
     </div>`;
 }
 

@@ -18,8 +18,8 @@ export function trialCard(trial) {
       <p>Begun by <b>${trial.user}</b> on ${trial.node}.</p>
       ${trial.files?.length ? trialFiles(trial.files) : fileList(trial.changed, 'Nothing has changed yet.')}
       <footer>
-        <button @click=${() => end('undo')}>Undo them now</button>
-        <button class="primary" @click=${() => end('confirm')}>Keep them</button>
+        <button @click=${event => end('undo', event)}>Undo them now</button>
+        <button class="primary" @click=${event => end('confirm', event)}>Keep them</button>
       </footer>
     </section>`;
 }
@@ -30,7 +30,10 @@ function trialFiles(files) {
       ${reverted ? 'will be reverted' : `will stay (${reason})`}</li>`)}</ul>`;
 }
 
-async function end(action) {
+async function end(action, click) {
+  if (click.detail > 1) {
+    return; // the second half of a double click
+  }
   try {
     const { user, kept } = await order('trial', { action });
     tell(`The trial of ${user} has ended: ${kept ? 'all changes are kept' : 'the cluster log lists what was reverted'}.`);

@@ -2,7 +2,7 @@
 import { html, nothing } from '../lib/lit-html.js';
 import { answerTo, listOf, redraw } from '../answers.js';
 import { askText } from '../api.js';
-import { address, amend, amended } from '../route.js';
+import { address, amend, amended, current } from '../route.js';
 import { size } from '../text.js';
 import { blameList } from './blame.js';
 import { guestText, momentOf, pathText, signature } from './changes.js';
@@ -16,12 +16,14 @@ const TABS = { difference: 'Difference', content: 'Whole file', blame: 'Blame' }
 /** The path whose secrets the user has asked to see. No URL has that: a link must not reveal them. */
 let revealedPath;
 
+addEventListener('hashchange', () => {
+  const { view, path } = current();
+  revealedPath = view === 'files' && path === revealedPath ? path : undefined;
+});
+
 /** What a URL names: `path` in the tree at the moment `at`, and its versions at the moments `from` and `to`. */
 export function place(route) {
   const { path, at } = route;
-  if (revealedPath !== path) {
-    revealedPath = undefined;
-  }
   const { answer: here } = answerTo('version', { path, at });
   const chosen = answerTo('version', { path, at: route.to ?? at });
   const list = listOf('versions', { path, at }, { field: 'versions', cursor: 'before', rows: rowsOf(route.rows) });
@@ -64,10 +66,10 @@ function detail(route, list, to) {
   const toAt = route.to ?? route.at;
   const fromAt = route.from ?? to.answer?.previous;
   const from = show === 'difference' && fromAt !== undefined ? answerTo('version', { path, at: fromAt }) : {};
-  // A time is passed on as it was given, because only a time can lie in a gap of the history.
+  // An entry may lie inside a save, so the named version is restored. A time is passed on for the warning about a gap.
   const choice = (label, at, { answer }, pick) => versionChoice(label, list, at, answer, {
     pick,
-    restore: when => proposeRestore(path, at ?? answer.index, when, withPrivate),
+    restore: (index, when) => proposeRestore(path, /^\d*$/.test(at ?? '') ? index : at, when, withPrivate),
   });
   const pickBeside = ({ answer }) => index => {
     const ends = [index, answer?.index ?? index];

@@ -2,6 +2,7 @@
 import { html, nothing } from '../lib/lit-html.js';
 import { answerTo, redraw } from '../answers.js';
 import { order } from '../api.js';
+import { sentence } from '../text.js';
 import { tell } from './notice.js';
 import { shown } from './waiting.js';
 
@@ -74,10 +75,11 @@ function afterFailure({ sentPlan, problem }, { answer, problem: ofPreview }) {
   if (!isLost(problem)) {
     return problem.status === CONFLICT ? 'The files have changed since the preview. This is the new one.' : problem.message;
   }
+  const failure = problem.isSilence ? 'The answer was lost.' : sentence(problem.message);
   if (!answer || ofPreview) {
-    return `The answer was lost, so the outcome is unknown. ${ofPreview?.isTemporary === false ? 'The list of changes shows it.' : 'The node is being asked.'}`;
+    return `${failure} The outcome is unknown. ${ofPreview?.isTemporary === false ? 'The list of changes shows it.' : 'The node is being asked.'}`;
   }
-  return `The answer was lost. ${answer.plan === sentPlan ? 'Nothing has been written so far.' : 'This is still to be done.'}`;
+  return `${failure} ${answer.plan === sentPlan ? 'Nothing has been written so far.' : 'This is still to be done.'}`;
 }
 
 async function carryOut(request, plan) {
