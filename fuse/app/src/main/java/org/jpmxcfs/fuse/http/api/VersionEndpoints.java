@@ -65,20 +65,10 @@ record VersionEndpoints(ApiContext context) {
             long end = index.isPresent() ? Math.min(before, index.getAsLong() + 1) : before;
             List<Version> found = versions.before(end, limit + 1);
             List<Version> page = found.stream().limit(limit).toList();
-            Optional<Boolean> isDirectory =
-                    read(
-                                    path,
-                                    index.isPresent() ? index.getAsLong() : versions.present(),
-                                    request,
-                                    history)
-                            .map(PathVersion::isDirectory)
-                            .or(() ->
-                                    page.stream()
-                                            .findFirst()
-                                            .map(last -> last.isOfDirectory(path)));
+            long shown = index.isPresent() ? index.getAsLong() : versions.present();
+            Optional<PathVersion> state = read(path, shown, request, history);
             ObjectNode answer =
-                    ApiJson.object()
-                            .put("kind", isDirectory.map(VersionEndpoints::kind).orElse(null));
+                    ApiJson.object().put("kind", lastKind(path, state, page).orElse(null));
             ArrayNode list = answer.putArray("versions");
             for (Version version : page) {
                 list.add(versions.json(version));
@@ -135,6 +125,14 @@ record VersionEndpoints(ApiContext context) {
     private static Optional<PathVersion> read(
             String path, long index, ApiRequest request, HistoryReader history) throws IOException {
         return history.versionAt(path, index).filter(found -> request.maySee(found.path()));
+    }
+
+    /** What a path is, or was before it was deleted. */
+    private static Optional<String> lastKind(
+            String path, Optional<PathVersion> state, List<Version> newestFirst) {
+        return state.map(PathVersion::isDirectory)
+                .or(() -> newestFirst.stream().findFirst().map(last -> last.isOfDirectory(path)))
+                .map(VersionEndpoints::kind);
     }
 
     private static String kind(boolean isDirectory) {
