@@ -213,6 +213,21 @@ class VersionsTest {
     }
 
     @Test
+    void shouldRestoreNoPathWithAnEmptyName() throws Exception {
+        String body = "{\"path\":\"%s\",\"at\":\"" + lastIndex() + "\"}";
+        write(SDN.get(0), "# kept\n");
+
+        for (String path : List.of("/", "sdn/", "/sdn", "/etc/pve/", "sdn//zones.cfg")) {
+            assertEquals(
+                    400,
+                    client.send("POST", "/api/v1/restore", body.formatted(path)).statusCode(),
+                    path);
+        }
+        assertEquals("# kept\n", client.get("/api/v1/file?path=" + SDN.get(0)).body());
+        assertEquals(200, client.send("POST", "/api/v1/restore", body.formatted("")).statusCode());
+    }
+
+    @Test
     void shouldNameNoSecretFileToAReadOnlyToken() throws Exception {
         // given
         long secret = write("priv/hidden-name", "made-up\n");

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.trial.Trial;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
@@ -40,7 +41,14 @@ record ChangeEndpoints(ApiContext context) {
     /** Plans a restoration and, unless it is a dry run, carries it out. */
     WebResponse restore(ApiRequest request) throws IOException {
         JsonNode body = ApiJson.body(request.web().body());
-        String path = request.path(body.path("path").asString(""));
+        String given = body.path("path").asString("");
+        // A script's empty variable leaves a slash, and must not widen the restore to a directory.
+        if (!Location.isNormal(Names.ofText(given))) {
+            throw Problem.of(
+                    400,
+                    "path: give it from the root of the tree, with a slash only between names");
+        }
+        String path = request.path(given);
         Moment at = ApiRequest.moment("at", body.path("at").asString(""));
         boolean isDry = StatusJson.flag(body.path("dryRun"), false);
         boolean withSecrets = StatusJson.flag(body.path(ApiRequest.WITH_PRIVATE), false);
