@@ -21,15 +21,12 @@ import org.jpmxcfs.fuse.history.view.Subject;
  * @param notes sentences on how the request was understood
  */
 record ChangeList(ChangeQuery query, List<String> notes) {
-    private static final int TEXT_LENGTH_MAX = 100;
-    private static final int WORD_LENGTH_MAX = 4_096;
-
     static ChangeList of(ApiRequest request, HistoryReader history) throws IOException {
         ChangeFilter filter =
                 new ChangeFilter(
                         history.bound(request.moment("since")),
                         history.resolve(request.moment("until")),
-                        request.text("by", TEXT_LENGTH_MAX),
+                        request.text("by", ViewEndpoints.TEXT_LENGTH_MAX),
                         request::maySee);
         OptionalLong index = history.changeAt(filter.until());
         ChangeQuery query =
@@ -37,10 +34,10 @@ record ChangeList(ChangeQuery query, List<String> notes) {
                         ViewEndpoints.guest(request, history, index)
                                 .orElse(new Subject.OfPath(request.path())),
                         filter,
-                        request.text("setting", TEXT_LENGTH_MAX),
-                        request.text("search", TEXT_LENGTH_MAX),
+                        request.text("setting", ViewEndpoints.TEXT_LENGTH_MAX),
+                        request.text("search", ViewEndpoints.TEXT_LENGTH_MAX),
                         false);
-        Optional<String> word = request.text("about", WORD_LENGTH_MAX);
+        Optional<String> word = request.text("about", ApiRequest.PATH_LENGTH_MAX);
         if (word.isEmpty()) {
             return new ChangeList(query, List.of());
         }

@@ -2,9 +2,6 @@ package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jpmxcfs.fuse.history.ChangeFilter;
@@ -30,14 +27,6 @@ final class ChangePage {
         Moment until = Moment.after(Math.min(last, before.getAsLong() - 1));
         return query.withFilter(
                 new ChangeFilter(filter.since(), Optional.of(until), filter.by(), filter.path()));
-    }
-
-    /** The newest changes, newest first. */
-    static List<Change> newest(ChangeQuery query, int count, HistoryReader history)
-            throws IOException {
-        List<Change> changes = new ArrayList<>(history.newestChanges(query, count));
-        Collections.reverse(changes);
-        return changes;
     }
 
     /** A filter of paths lets a moved file pass by either path, and the other may be secret. */

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ final class PathVersions {
     private final ApiRequest request;
     private final HistoryReader history;
     private final ChangeQuery query;
+    private final HistoryReader.Start start;
 
     /** What a change did at the path. */
     record Version(Change change) {
@@ -74,19 +76,25 @@ final class PathVersions {
         }
     }
 
-    PathVersions(String path, ApiRequest request, HistoryReader history) {
+    PathVersions(String path, ApiRequest request, HistoryReader history) throws IOException {
+        this.start = history.start();
         this.request = request;
         this.history = history;
         this.query = ChangeQuery.of(new Subject.OfPath(path), ChangeFilter.ALL.of(request::maySee));
     }
 
+    HistoryReader.Start start() {
+        return start;
+    }
+
     /** The versions of the changes before an entry, newest first. */
     List<Version> before(long index, int count) throws IOException {
-        return ChangePage.newest(
-                        ChangePage.before(OptionalLong.of(index), query, history), count, history)
-                .stream()
-                .map(Version::new)
-                .toList();
+        ChangeQuery earlier = ChangePage.before(OptionalLong.of(index), query, history);
+        List<Version> versions =
+                new ArrayList<>(
+                        history.newestChanges(earlier, count).stream().map(Version::new).toList());
+        Collections.reverse(versions);
+        return versions;
     }
 
     /** The newest version after an entry; empty if no change has led to it. */
@@ -113,9 +121,8 @@ final class PathVersions {
      * not do: a directory has the change's temporary file by then.
      */
     long previous(Version version, boolean isRemoval) throws IOException {
-        long start = history.start().index();
         long before = isRemoval ? beforeRemoval(version) : version.before();
-        return Math.max(start, at(before).map(Version::after).orElse(start));
+        return Math.max(start.index(), at(before).map(Version::after).orElse(0L));
     }
 
     /** The entry before the removal that ends with a version. */
@@ -135,7 +142,7 @@ final class PathVersions {
      * journal, it stays the same while other files change.
      */
     long present() throws IOException {
-        return Math.max(history.start().index(), history.lastEntryOf(query));
+        return Math.max(start.index(), history.lastEntryOf(query));
     }
 
     /** The number of the first change from an entry on; empty if there is none. */

@@ -26,7 +26,7 @@ record VersionEndpoints(ApiContext context) {
         Optional<Moment> at = request.moment("at");
         return context.read(history -> {
             PathVersions versions = new PathVersions("", request, history);
-            HistoryReader.Start start = history.start();
+            HistoryReader.Start start = versions.start();
             Optional<Version> newest = versions.before(Long.MAX_VALUE, 1).stream().findFirst();
             long last = Math.max(start.index(), newest.map(VersionEndpoints::number).orElse(0L));
             Optional<PastMoment> moment = history.locate(at);
@@ -76,7 +76,7 @@ record VersionEndpoints(ApiContext context) {
             if (found.size() > limit) {
                 return ApiJson.answer(answer.put("next", number(page.get(limit - 1))));
             }
-            HistoryReader.Start start = history.start();
+            HistoryReader.Start start = versions.start();
             if (start.index() < end && read(path, start.index(), request, history).isPresent()) {
                 answer.set("original", json(start));
             }

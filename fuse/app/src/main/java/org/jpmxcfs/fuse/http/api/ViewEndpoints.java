@@ -27,7 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The history in objects and settings. Its values are masked for all users. */
 record ViewEndpoints(ApiContext context) {
-    private static final int TEXT_LENGTH_MAX = 100;
+    static final int TEXT_LENGTH_MAX = 100;
 
     /** A page ends after the change that exceeds this, whatever its limit. */
     private static final long PAGE_CHARS_MAX = 8 << 20;
