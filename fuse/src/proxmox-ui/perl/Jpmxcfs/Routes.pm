@@ -121,7 +121,7 @@ sub forward_to {
     return source_node($parameters, !!is_from_other_node());
 }
 
-# After a failed call to pmxcfs, Proxmox goes on with an empty list of guests. No guest would then be an exception to
+# After a failed call to pmxcfs, Proxmox continues with an empty list of guests. No guest would then be an exception to
 # the privileges that all guests inherit.
 sub require_configuration {
     return if eval { PVE::Cluster::cfs_update(1); 1 };

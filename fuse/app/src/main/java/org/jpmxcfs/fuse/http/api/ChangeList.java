@@ -16,7 +16,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
 
 /**
- * The changes that a request asks for, on all pages.
+ * The changes that a request selects, on all pages.
  *
  * @param notes sentences on how the request was understood
  */

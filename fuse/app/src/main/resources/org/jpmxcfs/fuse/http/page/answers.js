@@ -53,7 +53,7 @@ class Question {
     return !this.#options.isFixed && !this.#options.everyMillis;
   }
 
-  /** Asks again after a delay at the latest. Further calls never postpone that. */
+  /** Repeats the request after a delay at the latest. Further calls never postpone that. */
   renewIn(millis) {
     this.#dueMillis = Math.min(this.#dueMillis, performance.now() + millis);
     clearTimeout(this.#timer);
@@ -97,7 +97,7 @@ class Question {
  * The `answer` of a route, or the `problem` with it. Both are undefined until the node has answered; if a later request
  * fails, the answer stays beside the problem.
  *
- * Options: `everyMillis` asks regularly, and not after each change; `isFixed` asks only once; `withinMillis` limits the
+ * Options: `everyMillis` polls, instead of following changes; `isFixed` requests only once; `withinMillis` limits the
  * wait; `key` is something else that outdates the answer; `read` replaces `ask`.
  */
 export function answerTo(name, parameters = {}, options = {}) {
@@ -133,7 +133,7 @@ export function listOf(name, parameters, { field, cursor, rows = PAGE, ...option
   return question;
 }
 
-/** Asks again for all that a change in the cluster can change. */
+/** Refreshes each answer that a change in the cluster can outdate. */
 export function renewAnswers() {
   questions.forEach(question => question.renewIn(question.isFollowing ? 0 : Infinity));
 }

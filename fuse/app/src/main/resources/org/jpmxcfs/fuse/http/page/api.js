@@ -25,12 +25,12 @@ export class Problem extends Error {
   }
 }
 
-/** Asks for JSON; parameters without a value are left out. */
+/** Fetches JSON; parameters without a value are left out. */
 export function ask(name, parameters = {}, signal = undefined) {
   return send(`${name}?${queryOf(parameters)}`, { signal }, response => response.json());
 }
 
-/** Asks for the `text` of a file, and whether a secret in it `isMasked`. */
+/** Fetches the `text` of a file, and whether a secret in it `isMasked`. */
 export function askText(name, parameters, signal) {
   const read = async response => ({
     text: new TextDecoder('utf-8', { ignoreBOM: true }).decode(await response.arrayBuffer()),

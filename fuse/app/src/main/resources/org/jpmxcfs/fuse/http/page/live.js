@@ -1,4 +1,4 @@
-/** Renews the answers of the page when something happens in the cluster. A page that nobody sees asks for nothing. */
+/** Refreshes the answers of the page at each event of the cluster. A hidden tab sends no requests. */
 import { redraw, renewAnswers } from './answers.js';
 
 const RETRY_MILLIS = 3_000;
@@ -7,12 +7,12 @@ let stream;
 let retry;
 let isLost = false;
 
-/** Whether the stream of events has broken off. */
+/** Whether the event stream is disconnected. */
 export function isStreamLost() {
   return isLost;
 }
 
-/** Follows the events of the node while the page is seen. */
+/** Follows the events of the node while the tab is visible. */
 export function followEvents() {
   document.addEventListener('visibilitychange', connect);
   connect();

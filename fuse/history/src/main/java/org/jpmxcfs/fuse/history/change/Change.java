@@ -40,7 +40,7 @@ public record Change(
                 : cleanups.stream().filter(it -> it.dropped().key().equals(key)).toList();
     }
 
-    /** The last entry that changed one of its files. A task may go on in others afterwards. */
+    /** The last entry that changed one of its files. A task may continue in others afterwards. */
     public long lastWrite() {
         return files.stream().mapToLong(ChangedFile::indexAfter).max().orElse(head.number());
     }

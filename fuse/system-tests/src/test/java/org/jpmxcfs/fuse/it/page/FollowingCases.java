@@ -22,7 +22,7 @@ abstract class FollowingCases extends PageCases {
     /** The routes that the page asks regularly. No change of a file announces their news. */
     private static final String POLLED = "/api/v1/(status|members|health|samples)\\?.*";
 
-    /** The page asks for the status every 2 s, so these take half a minute of its time. */
+    /** The page polls the status every 2 s, so these take half a minute of its time. */
     private static final int IDLE_POLLS = 15;
 
     FollowingCases(VisitedNode node) {

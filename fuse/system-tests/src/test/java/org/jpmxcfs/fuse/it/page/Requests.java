@@ -5,7 +5,7 @@ import org.jpmxcfs.fuse.it.cluster.Browser;
 import org.jpmxcfs.fuse.testing.Until;
 
 /**
- * Records, holds and loses the requests of the page, until it is loaded anew. A pattern is a
+ * Records, holds and loses the requests of the page, until the page is reloaded. A pattern is a
  * regular expression for a part of a request's URL, a blank and its body.
  */
 record Requests(Browser browser) {

@@ -143,7 +143,7 @@ final class VisitedNode implements AutoCloseable {
         return changes.stream().map(Listed::row).toList();
     }
 
-    /** Loads the page anew, as a pasted link does, and waits for its answers. */
+    /** Reloads the page, as a pasted link does, and waits for its answers. */
     void load(String place) {
         browser.open("about:blank");
         browser.open(site + place);

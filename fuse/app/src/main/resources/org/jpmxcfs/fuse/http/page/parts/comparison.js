@@ -10,8 +10,8 @@ import { listed } from './waiting.js';
  * A choice among the versions of /versions, beside the button that brings the chosen one back.
  *
  * @param at the chosen moment, if it is known
- * @param chosen what /version tells of it, which need not be a listed one; undefined while that is asked
- * @param on what to do when somebody would `pick` an entry, or `restore` the entry with these words
+ * @param chosen the answer of /version, which need not be a listed version; undefined while it loads
+ * @param on the handlers: `pick(index)`, and `restore(index, label)`
  */
 export function versionChoice(label, { versions, original }, at, chosen, on) {
   const options = versions.map(version => ({ index: version.after, text: versionText(version) }));
@@ -39,7 +39,7 @@ function versionText(change) {
   return change ? `${momentOf(change)}, ${person(change)}, #${change.index}` : 'the start of the history';
 }
 
-/** What /compare tells. */
+/** The answer of /compare. */
 export function differences({ files, more }) {
   return html`
     ${listed(files, all => all.map(diff), 'No content differs.')}

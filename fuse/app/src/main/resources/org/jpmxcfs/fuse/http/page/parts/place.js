@@ -57,7 +57,7 @@ function stateText({ path, state, change }) {
       : nothing}`;
 }
 
-/** The tabs and the choices stay in place while a version is asked for, so that they keep the keyboard's focus. */
+/** The tabs and the choices stay in place while a version loads, so that they keep the keyboard's focus. */
 function detail(route, list, to) {
   const { path } = route;
   const asked = Object.hasOwn(TABS, route.show) ? route.show : list.versions.length ? 'difference' : 'content';

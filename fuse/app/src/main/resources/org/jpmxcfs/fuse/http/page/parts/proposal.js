@@ -60,7 +60,7 @@ export function proposal() {
     </footer>`;
 }
 
-/** A preview stays as it is while somebody reads it. After a lost answer it is repeated, and so tells the outcome. */
+/** A preview is not refreshed while the user reads it. After a lost answer it is polled, which reveals the outcome. */
 function previewOf({ request: { name, body }, sentPlan, problem }) {
   const pace = isLost(problem) ? { everyMillis: LOOK_AGAIN_MILLIS } : { isFixed: true };
   return answerTo(name, { ...body, dryRun: true }, { ...pace, key: sentPlan, read: order });

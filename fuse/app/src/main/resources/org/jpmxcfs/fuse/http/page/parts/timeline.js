@@ -6,9 +6,9 @@ import { clockOf, gapText, signature, summaryText } from './changes.js';
 import { moreButton } from './waiting.js';
 
 /**
- * The time line of what /versions tells.
+ * The time line for an answer of /versions.
  *
- * @param chosen what /version tells of the version that is shown; undefined while that is asked
+ * @param chosen the answer of /version for the selected version; undefined while it loads
  */
 export function timeline(list, chosen) {
   const { versions, original, next } = list;

@@ -33,7 +33,7 @@ export function listed(list, show, none) {
   return list.length ? show(list) : html`<p class="empty">${none}</p>`;
 }
 
-/** The number of rows that a value of the URL asks for. */
+/** The number of rows that a value of the URL requests. */
 export function rowsOf(value) {
   return /^[1-9]\d*$/.test(value) ? Number(value) : PAGE;
 }
