@@ -3,8 +3,6 @@ package org.jpmxcfs.fuse.it.page;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +15,7 @@ import org.jpmxcfs.fuse.it.RecordedTree;
 import org.jpmxcfs.fuse.it.cluster.Browser;
 import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.transport.FreePort;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -48,19 +47,13 @@ final class VisitedNode implements AutoCloseable {
         daemon = Daemon.of(test);
         try {
             Files.copy(RecordedTree.DATABASE, daemon.data("config.db"));
-            String address = "127.0.0.1:" + freePort();
+            String address = "127.0.0.1:" + FreePort.next();
             site = "http://" + address + "/#/";
             daemon.startInForeground("--web=" + address);
             browser = Browser.behind(List.of(), daemon.beside("browser"));
         } catch (IOException | RuntimeException | AssertionError failure) {
             daemon.close();
             throw failure;
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
         }
     }
 
