@@ -74,19 +74,14 @@ public final class DaemonSockets {
                 || MountPoints.userAt(mountPoint).equals(Optional.of(DaemonUser.ROOT.uid()));
     }
 
-    /** The socket by which daemons of earlier versions without a mount served hidden files. */
-    public static Path ofOlderDaemon(Path mountPoint) {
-        return DIRECTORY.resolve(hash(mountPoint) + ".sock");
-    }
-
     private static String hash(Path mountPoint) {
         byte[] path = mountPoint.toString().getBytes(StandardCharsets.UTF_8);
         return HexFormat.of().formatHex(Sha256.of(path)).substring(0, HASH_DIGITS);
     }
 
-    /** Whether a daemon of any version runs for this mount point, and this user may ask it. */
+    /** Whether a daemon runs for this mount point, and this user may ask it. */
     public static boolean hasDaemon(Path mountPoint) {
-        return isServed(of(mountPoint)) || isServed(ofOlderDaemon(mountPoint));
+        return isServed(of(mountPoint));
     }
 
     /** Why no connection can be made: this user may not use the socket, or no daemon does. */

@@ -3,12 +3,10 @@ package org.jpmxcfs.fuse.machine;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -85,12 +83,6 @@ public final class LocalConnection implements AutoCloseable {
             }
         }
         throw new EOFException("the connection was closed before the end of the message");
-    }
-
-    /** Receives all until the other side closes the connection. */
-    public byte[] receiveAll(Duration limit) throws IOException {
-        InputStream in = Channels.newInputStream(channel);
-        return within(limit, in::readAllBytes);
     }
 
     private <T> T within(Duration limit, Step<T> step) throws IOException {

@@ -51,7 +51,7 @@ public record NodeStatus(
     private static final long TELLING_MILLIS = Duration.ofHours(1).toMillis();
 
     public NodeStatus {
-        daemon = daemon == null ? new Daemon("", null, "", "", 0, null, null, null) : daemon;
+        daemon = daemon == null ? new Daemon("", null, "", "", 0, null, null, false) : daemon;
         order = order == null ? new OrderStatus(null, null, null) : order;
     }
 
@@ -65,7 +65,7 @@ public record NodeStatus(
      * @param processId its process id; 0 if unknown
      * @param startTime its start, in seconds since 1970; null for a past state
      * @param durability the setting {@code --durability}; null for a past state
-     * @param hasMount false for an observer, a witness and a standby; null for an older daemon
+     * @param hasMount false for an observer, a witness and a standby
      */
     public record Daemon(
             String node,
@@ -75,7 +75,7 @@ public record NodeStatus(
             long processId,
             @Measured(Unit.EPOCH_SECONDS) Long startTime,
             String durability,
-            Boolean hasMount) {
+            boolean hasMount) {
         public Daemon {
             node = node == null ? "" : node;
             mountPoint = mountPoint == null ? "" : mountPoint;

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
@@ -20,10 +19,10 @@ public final class ControlClient {
     private ControlClient() {}
 
     /**
-     * Asks the daemon whose own mount point this is, whatever its version.
+     * Asks the daemon whose own mount point this is.
      *
      * @throws org.jpmxcfs.log.util.RefusedException if the daemon refuses
-     * @throws java.nio.file.NoSuchFileException if there is no daemon
+     * @throws java.nio.file.NoSuchFileException if nothing listens at its socket
      * @throws AccessDeniedException if this user may not ask it
      * @throws SocketTimeoutException if it does not answer in time; see {@link DaemonWait}
      */
@@ -39,10 +38,7 @@ public final class ControlClient {
         try {
             connection = LocalConnection.to(socket, Request.ANSWER_WITHIN);
         } catch (SocketException unreachable) {
-            if (Files.exists(socket) && !Files.isWritable(socket)) {
-                throw new AccessDeniedException(socket.toString());
-            }
-            return new OlderDaemon(mountPoint).ask(request);
+            throw DaemonSockets.absenceAt(socket);
         }
         try (connection) {
             // Only a backstop: DaemonWait ends the wait first.

@@ -335,7 +335,7 @@ public record LiveMount(Path point, NodeStatus status) {
             if (answered.isPresent()) {
                 throw notMounted; // it was unmounted, and has not ended yet
             }
-            return ControlClient.ask(point, new Request.Status()); // an older one without a mount
+            return ControlClient.ask(point, new Request.Status()); // fails with the reason
         }
     }
 
@@ -477,7 +477,7 @@ public record LiveMount(Path point, NodeStatus status) {
         if (unusable.isPresent() && HostedRun.current().isEmpty()) {
             throw new UserException(point + ": " + unusable.get());
         }
-        if (!isObserved() && !MountPoints.isMounted(point) && isWithoutMount()) {
+        if (!isObserved() && !MountPoints.isMounted(point) && !status.daemon().hasMount()) {
             throw new UserException(
                     "this member of the cluster has no mount: run the command on a node that has one");
         }
@@ -491,18 +491,11 @@ public record LiveMount(Path point, NodeStatus status) {
         return new MemberRemoval(new MembershipFile(files()), () -> at(point).status().order());
     }
 
-    private boolean isWithoutMount() {
-        Boolean hasMount = status.daemon().hasMount();
-        return hasMount == null
-                ? DaemonSockets.isServed(DaemonSockets.ofOlderDaemon(point))
-                : !hasMount;
-    }
-
     public DataDirectory data() {
         return new DataDirectory(Path.of(status.daemon().dataDir()));
     }
 
-    /** Whether this user may send requests to the daemon, and it is no older one. */
+    /** Whether this user may send requests to the daemon; a past state takes none. */
     public boolean takesRequests() {
         return HostedRun.current().isPresent()
                 || (status.socket() != null && DaemonSockets.isServed(socket()));
@@ -543,6 +536,11 @@ public record LiveMount(Path point, NodeStatus status) {
                     point + ": only root may ask this of the daemon; run it as root", denied);
         } catch (SocketTimeoutException late) {
             throw silence(point, request.answerWithin(), late);
+        } catch (NoSuchFileException noSocket) {
+            at(point); // fails if the daemon has ended
+            throw new RefusedException(
+                    "nothing listens at %s, the socket of the daemon".formatted(socket()),
+                    "the daemon opens it again within 20 s, and 'jpmxcfs health' says if it cannot");
         } catch (IOException failed) {
             throw failure(point, failed);
         }

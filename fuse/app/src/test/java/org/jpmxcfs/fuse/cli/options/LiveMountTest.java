@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class LiveMountTest {
@@ -85,9 +88,28 @@ class LiveMountTest {
         assertTrue(advice.startsWith(point + ": the observer is not running; start it"), advice);
     }
 
+    @Test
+    void shouldTellADaemonThatHasLostItsSocketFromOneThatHasEnded(@TempDir Path point)
+            throws Exception {
+        // given
+        String status = "{\"mountPoint\":\"%s\",\"quorate\":true,\"socket\":{}}".formatted(point);
+        Path file = Files.writeString(point.resolve(MountPoints.STATUS_FILE), status);
+        LiveMount mount = LiveMount.at(point);
+        Executable request = () -> mount.ask(new Request.Flush());
+
+        // when
+        String whileRunning = assertThrows(UserException.class, request).getMessage();
+        Files.delete(file);
+        String afterEnd = assertThrows(UserException.class, request).getMessage();
+
+        // then
+        assertTrue(whileRunning.startsWith("nothing listens at "), whileRunning);
+        assertTrue(afterEnd.startsWith(point + ": jpmxcfs is not mounted here"), afterEnd);
+    }
+
     private void mount(String point, String dataDir, Boolean isQuorate) {
         NodeStatus.Daemon daemon =
-                new NodeStatus.Daemon("n", null, point, dataDir, 1, null, null, null);
+                new NodeStatus.Daemon("n", null, point, dataDir, 1, null, null, true);
         mounts.live()
                 .add(
                         new LiveMount(
