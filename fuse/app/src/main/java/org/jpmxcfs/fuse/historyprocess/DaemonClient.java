@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.jpmxcfs.fuse.control.Link;
 import org.jpmxcfs.fuse.control.LinkRequests;
 import org.jpmxcfs.fuse.control.Request;
@@ -17,7 +16,6 @@ import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.MutationCodec;
 import org.jpmxcfs.log.model.Outcome;
-import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.LogLine;
 
 /**
@@ -45,18 +43,13 @@ record DaemonClient(Link link) {
         return ask(new LinkRequests.HasLastingChange(index)).holds();
     }
 
-    /** Empty if the daemon is older than this request. */
-    Optional<LinkRequests.LastingChanges> lastingChanges() {
-        return askIfKnown(new LinkRequests.CountLastingChanges());
+    LinkRequests.LastingChanges lastingChanges() {
+        return ask(new LinkRequests.CountLastingChanges());
     }
 
-    /**
-     * False if the script of the History tab must run; an older daemon always leaves it to that.
-     */
+    /** False if the script of the History tab must run. */
     boolean renewAnnouncement() {
-        return askIfKnown(new LinkRequests.RenewAnnouncement())
-                .map(LinkRequests.Verdict::holds)
-                .orElse(false);
+        return ask(new LinkRequests.RenewAnnouncement()).holds();
     }
 
     /** Whether the daemon has applied all changes that the mount has shown until now. */
@@ -64,7 +57,7 @@ record DaemonClient(Link link) {
         try {
             link.ask(new LinkRequests.CatchUp());
             return true;
-        } catch (IOException pausedOrOlder) {
+        } catch (IOException paused) {
             return false;
         }
     }
@@ -87,16 +80,6 @@ record DaemonClient(Link link) {
         ByteBuffer encoded = ByteBuffer.allocate(Limits.ENTRY_BYTES_MAX);
         MutationCodec.encode(mutation, encoded);
         return ask(new LinkRequests.Submit(Arrays.copyOf(encoded.array(), encoded.position()), by));
-    }
-
-    private <R extends Record> Optional<R> askIfKnown(Request<R> request) {
-        try {
-            return Optional.of(link.ask(request));
-        } catch (RefusedException unknown) {
-            return Optional.empty();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private <R extends Record> R ask(Request<R> request) {

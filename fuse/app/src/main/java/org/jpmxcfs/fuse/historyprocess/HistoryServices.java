@@ -218,7 +218,9 @@ final class HistoryServices {
 
     /** A view that is rebuilt covers other periods for a while, without any change. */
     private Optional<LinkRequests.LastingChanges> lastingChanges() {
-        return history.viewTrouble().isEmpty() ? daemon.lastingChanges() : Optional.empty();
+        return history.viewTrouble().isEmpty()
+                ? Optional.of(daemon.lastingChanges())
+                : Optional.empty();
     }
 
     private LinkRequests.Checked check(LinkRequests.Check request) throws IOException {

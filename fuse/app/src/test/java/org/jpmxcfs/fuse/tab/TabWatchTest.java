@@ -114,7 +114,7 @@ class TabWatchTest {
     }
 
     @Test
-    void shouldReadAtEachLookAndAnnounceEachMinuteBesideAnOlderDaemon() throws IOException {
+    void shouldReadAtEachLookWhileTheViewIsRebuilt() throws IOException {
         changes = Optional.empty();
         isRenewable = false;
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.jpmxcfs.fuse.status.ChangeTimes;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.model.Author;
@@ -65,13 +64,7 @@ public final class LinkRequests {
             String syslog,
             String dailyMail,
             List<String> syslogActions,
-            List<String> alert) {
-        /** An older daemon sends no lists. */
-        public Options {
-            syslogActions = Objects.requireNonNullElse(syslogActions, List.of());
-            alert = Objects.requireNonNullElse(alert, List.of());
-        }
-    }
+            List<String> alert) {}
 
     /**
      * Asks for the state of the history process, which also proves that it works.

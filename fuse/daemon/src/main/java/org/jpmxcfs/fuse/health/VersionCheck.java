@@ -19,14 +19,13 @@ import org.jpmxcfs.fuse.status.ProgramVersion;
  * Reports a daemon that is older than the installed program. Each upgrade passes through that
  * state, so it is only a remark at first.
  */
-public final class VersionCheck {
+final class VersionCheck {
     private static final Duration UPGRADE_MAX = Duration.ofHours(1);
-    private static final String SUBJECT = "the daemon has version";
 
     private VersionCheck() {}
 
-    /** Returns the verdict with that finding, if it is due and the verdict lacks it. */
-    public static Health addTo(Health health, NodeStatus.Daemon daemon) {
+    /** Returns the verdict with that finding, if it is due. */
+    static Health addTo(Health health, NodeStatus.Daemon daemon) {
         long pid = daemon.processId();
         Optional<String> unit =
                 Stream.of(ServiceUnit.NAME, ServiceUnit.OBSERVER)
@@ -63,13 +62,10 @@ public final class VersionCheck {
     }
 
     static Health add(Health health, String running, Release newer, String command, Instant now) {
-        if (health.reasons().stream().anyMatch(reason -> reason.text().startsWith(SUBJECT))) {
-            return health;
-        }
         Duration age = Duration.between(newer.installTime(), now).abs();
         return health.with(
                 age.compareTo(UPGRADE_MAX) < 0 ? Level.OK : Level.WARNING,
-                "%s %s, which is older than the installed %s: run %s"
-                        .formatted(SUBJECT, running, newer.version(), command));
+                "the daemon has version %s, which is older than the installed %s: run %s"
+                        .formatted(running, newer.version(), command));
     }
 }

@@ -16,16 +16,15 @@ class VersionCheckTest {
     /** A negative age comes from a clock that was set back. */
     @ParameterizedTest
     @CsvSource({"0, OK", "59, OK", "60, WARNING", "-5, OK", "-600, WARNING"})
-    void shouldWarnOnceAndOnlyAfterTheTimeOfAnUpgrade(long minutes, Level expected) {
+    void shouldWarnOnlyAfterTheTimeOfAnUpgrade(long minutes, Level expected) {
         Instant now = NEWER.installTime().plus(Duration.ofMinutes(minutes));
 
-        Health ofDaemon = VersionCheck.add(new Health(Level.OK, List.of()), "1", NEWER, "'x'", now);
-        Health ofCommand = VersionCheck.add(ofDaemon, "1", NEWER, "'x'", now);
+        Health health = VersionCheck.add(new Health(Level.OK, List.of()), "1", NEWER, "'x'", now);
 
-        assertEquals(expected, ofCommand.level());
+        assertEquals(expected, health.level());
         assertEquals(
                 List.of(
                         "the daemon has version 1, which is older than the installed 2.0.0: run 'x'"),
-                ofCommand.reasons().stream().map(HealthReport.Finding::text).toList());
+                health.reasons().stream().map(HealthReport.Finding::text).toList());
     }
 }

@@ -19,7 +19,6 @@ import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
-import org.jpmxcfs.fuse.health.VersionCheck;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
@@ -64,17 +63,14 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
 
     private Health healthOf(LiveMount mount) throws UserException {
         activity = mount.activity();
-        boolean isOfSystem = mount.point().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
         if (mount.takesRequests()) {
-            Health health = mount.ask(new Request.CheckHealth());
-            // An older daemon does not check its version.
-            return isOfSystem ? VersionCheck.addTo(health, mount.status().daemon()) : health;
+            return mount.ask(new Request.CheckHealth());
         }
         // Another user than root sees less, but needs an answer, too.
         LastCheck check = lastCheck(mount.point());
         return HealthCheck.of(
                 mount.status(),
-                isOfSystem,
+                mount.point().equals(NodeConfig.Mount.POINT_OF_SYSTEM),
                 new MountedFiles(mount.point()),
                 new Findings(check.findings()).count(),
                 Optional.ofNullable(check.lostTree()));
@@ -88,7 +84,7 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
             byte[] json = Files.readAllBytes(mountPoint.resolve(MountPoints.CHECK_FILE));
             return StatusJson.read(json, LastCheck.class);
         } catch (IOException unreadable) {
-            // This user may not read it, or a past state or an older daemon has none.
+            // This user may not read it, or a past state has none.
             return new LastCheck(List.of(), null);
         }
     }
