@@ -33,8 +33,8 @@ import org.jpmxcfs.log.util.UserException;
  * process dies. {@link ChronicleJournal} takes the same locks for a program that opens the node's
  * journal. Another file notes the process and its mount point.
  *
- * <p>It also locks the directory if that is free: earlier versions and other users look there. Any
- * user can hold that lock, so it never refuses a start by itself.
+ * <p>It also locks the directory if that is free: other users look there. Any user can hold that
+ * lock, so it never refuses a start by itself.
  */
 public final class DataDirLock implements AutoCloseable {
     private static final Path LOCKS = Path.of("/proc/locks");
@@ -64,9 +64,6 @@ public final class DataDirLock implements AutoCloseable {
         DataDirLock taken = new DataDirLock(data);
         try {
             data.requireOutsideOtherNodes();
-            if (isNoteLocked(data)) {
-                throw inUse(data, data.holder());
-            }
             taken.lock();
             NodeRecord.settle(data);
             taken.writeNote();
@@ -135,15 +132,6 @@ public final class DataDirLock implements AutoCloseable {
                 .anyMatch(process -> openFiles(process.pid()).contains(deleted));
     }
 
-    /** Whether an earlier version runs. Some lock only the note, with fcntl(2). */
-    private static synchronized boolean isNoteLocked(DataDirectory data) {
-        try (FileChannel note = FileChannel.open(data.holder())) {
-            return note.tryLock(0, Long.MAX_VALUE, true) == null;
-        } catch (IOException noneOrNotOurs) {
-            return false;
-        }
-    }
-
     private static UserException unusable(DataDirectory data, IOException e) {
         if (e instanceof UserException known) {
             return known;
@@ -185,10 +173,10 @@ public final class DataDirLock implements AutoCloseable {
 
     /** Whether a daemon of this program or of pmxcfs has the directory. For other processes. */
     public static boolean isTaken(DataDirectory data) {
-        return isTakenByJpmxcfs(data) || isLocked(data.lockFile()) || isNoteLocked(data);
+        return isTakenByJpmxcfs(data) || isLocked(data.lockFile());
     }
 
-    /** Whether pmxcfs has the directory. It locks only the file, as earlier versions of ours do. */
+    /** Whether pmxcfs has the directory. It locks only the file, as we do on a full disk. */
     public static boolean isTakenByPmxcfs(DataDirectory data) {
         return !isNotedProcessAlive(data) && isLocked(data.lockFile()) && !isTakenByJpmxcfs(data);
     }
@@ -340,7 +328,7 @@ public final class DataDirLock implements AutoCloseable {
 
     private static UserException inUse(DataDirectory data, Path locked) {
         List<String> note = note(data);
-        Optional<String> holder = holder(locked, locked.equals(data.holder()) ? "POSIX" : "FLOCK");
+        Optional<String> holder = holder(locked, "FLOCK");
         boolean isNoted = !note.isEmpty() && note.get(0).matches("[0-9]{1,9}");
         if (locked.equals(data.lockFile()) && (!isNoted || isOfPmxcfs(data, holder))) {
             return new InUseException(

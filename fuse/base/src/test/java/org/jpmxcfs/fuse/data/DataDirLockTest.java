@@ -86,35 +86,6 @@ class DataDirLockTest {
     }
 
     @Test
-    void shouldBeRefusedWhereAnEarlierVersionHasLockedOnlyItsNote() throws Exception {
-        // given a process with a write lock by fcntl(F_SETLK)
-        String script =
-                """
-                open(my $note, '>', $ARGV[0]) or die;
-                fcntl($note, 6, my $lock = pack('s x30', 1)) or die;
-                syswrite($note, "$$\\n");
-                syswrite(STDOUT, "held\\n");
-                sleep 600;
-                """;
-        Process other =
-                new ProcessBuilder("perl", "-e", script, dir.resolve(".lockfile").toString())
-                        .start();
-        try {
-            assertEquals("held", other.inputReader().readLine());
-
-            // when
-            String text = assertThrows(UserException.class, this::take).getMessage();
-
-            // then
-            assertTrue(text.contains("process id " + other.pid()), text);
-            assertTrue(DataDirLock.isTaken(new DataDirectory(dir)));
-        } finally {
-            other.destroyForcibly().waitFor();
-        }
-        take().close();
-    }
-
-    @Test
     void shouldKeepOtherProgramsOutUntilItIsClosed() throws Exception {
         // given
         DataDirLock held = take();
