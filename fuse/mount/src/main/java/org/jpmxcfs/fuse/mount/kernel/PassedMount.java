@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +27,6 @@ import tools.jackson.databind.json.JsonMapper;
  * @param nodes the nodes that it knows
  * @param answers that clients get once the kernel was notified of the changes before them
  */
-@JsonIgnoreProperties("missing") // older versions write it; empty where the rest fits this one
 record PassedMount(
         String point,
         String mountId,

@@ -53,15 +53,6 @@ class PassedMountTest {
     }
 
     @Test
-    void shouldReadTheFormThatListedMissingNames() throws IOException {
-        String older = FORM.replace("\"answers\"", "\"missing\":[],\"answers\"");
-
-        PassedMount read = PassedMount.of(older.getBytes(StandardCharsets.UTF_8));
-
-        assertEquals(FORM, new String(read.toBytes(), StandardCharsets.UTF_8));
-    }
-
-    @Test
     void shouldRefuseANodeThatIsCutOff() {
         byte[] part = Arrays.copyOf(MOUNT.nodes().get(1).toBytes(), 20);
 
