@@ -9,7 +9,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Appending a write of 512 bytes to the journal, which the background sync follows at its own pace.
+ * Appending a write to the journal, which the background sync follows at its own pace.
  */
 public class AppendBenchmark extends WritePath {
     private Scratch scratch;
@@ -21,7 +21,7 @@ public class AppendBenchmark extends WritePath {
     public void setUp() throws IOException {
         scratch = Scratch.make("append");
         journal = Workload.journal(scratch);
-        write = Workload.overwrites()[0];
+        write = Workload.overwrites(payloadBytes)[0];
     }
 
     @TearDown

@@ -8,14 +8,15 @@ import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Setup;
 
-/** Applying a write of 512 bytes to a tree of 1,000 files. */
+/** Applying a write to a tree of 1,000 files. */
 public class ApplyBenchmark extends WritePath {
-    private final Mutation.Write[] writes = Workload.overwrites();
+    private Mutation.Write[] writes;
     private Tree tree;
     private long index;
 
     @Setup
     public void setUp() {
+        writes = Workload.overwrites(payloadBytes);
         tree =
                 new TreeLoader()
                         .load(

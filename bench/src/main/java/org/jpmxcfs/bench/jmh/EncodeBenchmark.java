@@ -8,7 +8,7 @@ import org.jpmxcfs.log.model.Limits;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Setup;
 
-/** Encoding a write of 512 bytes into its binary form. */
+/** Encoding a write into its binary form. */
 public class EncodeBenchmark extends WritePath {
     private final ByteBuffer target =
             ByteBuffer.allocate(Limits.ENTRY_BYTES_MAX).order(ByteOrder.LITTLE_ENDIAN);
@@ -17,7 +17,7 @@ public class EncodeBenchmark extends WritePath {
 
     @Setup
     public void setUp() {
-        entry = Workload.entry(1, Workload.overwrites()[0]);
+        entry = Workload.entry(1, Workload.overwrites(payloadBytes)[0]);
     }
 
     /** One entry. */

@@ -14,9 +14,9 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Flushing 1,000 changed files of 512 bytes to SQLite in one batch; an operation is one row. */
+/** Flushing 1,000 changed files to SQLite in one batch; an operation is one row. */
 public class FlushBenchmark extends WritePath {
-    private final Mutation.Write[] writes = Workload.overwrites();
+    private Mutation.Write[] writes;
     private Scratch scratch;
     private SqliteStore store;
     private Tree tree;
@@ -25,6 +25,7 @@ public class FlushBenchmark extends WritePath {
 
     @Setup
     public void setUp() throws IOException {
+        writes = Workload.overwrites(payloadBytes);
         scratch = Scratch.make("flush");
         store = SqliteStore.open(scratch.directory().resolve("config.db"));
         tree = new TreeLoader().load(store::read, new LockTable(() -> 0), Tree.CACHE_BYTES_DEFAULT);

@@ -52,7 +52,7 @@ public class ReplayBenchmark extends CountedBenchmark {
             for (Mutation mutation : Workload.setUp()) {
                 append(journal, mutation);
             }
-            byte[] content = Workload.overwrites()[0].data();
+            byte[] content = Workload.overwrites(512)[0].data();
             for (int i = 0; journal.lastIndex() < entries; i++) {
                 Location at = Workload.guest(i % Workload.FILES);
                 Location unfinished = Location.of(at.path() + ".tmp.77");

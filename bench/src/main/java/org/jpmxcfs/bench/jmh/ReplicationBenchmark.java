@@ -13,7 +13,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A write of 512 bytes on a follower of three Raft members, which share one process and use TLS.
+ * A write on a follower of three Raft members, which share one process and use TLS.
  * The costs are those of all members together.
  *
  * <p>The members' clock slows down once there is a leader. Otherwise a busy machine would add
@@ -23,7 +23,7 @@ public class ReplicationBenchmark extends WritePath {
     private static final int MEMBER_COUNT = 3;
     private static final int CLOCK_SLOWDOWN = 50;
 
-    private final Mutation.Write[] writes = Workload.overwrites();
+    private Mutation.Write[] writes;
     private Scratch scratch;
     private BenchCluster cluster;
     private Sequencer follower;
@@ -32,6 +32,7 @@ public class ReplicationBenchmark extends WritePath {
 
     @Setup
     public void setUp() throws IOException {
+        writes = Workload.overwrites(payloadBytes);
         scratch = Scratch.make("replication");
         cluster = new BenchCluster(scratch.directory(), MEMBER_COUNT, this::memberNanos);
         cluster.awaitLinks();

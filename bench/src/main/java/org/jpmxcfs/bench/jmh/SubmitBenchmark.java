@@ -19,14 +19,14 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The whole path of a write of 512 bytes below the mount: encode, append, apply, with the
+ * The whole path of a write below the mount: encode, append, apply, with the
  * write-behind at work.
  */
 public class SubmitBenchmark extends WritePath {
     @Param({"off", "on"})
     public String metrics;
 
-    private final Mutation.Write[] writes = Workload.overwrites();
+    private Mutation.Write[] writes;
     private Scratch scratch;
     private ChronicleJournal journal;
     private Materializer materializer;
@@ -36,6 +36,7 @@ public class SubmitBenchmark extends WritePath {
 
     @Setup
     public void setUp() throws IOException {
+        writes = Workload.overwrites(payloadBytes);
         scratch = Scratch.make("submit");
         SqliteStore store = SqliteStore.open(scratch.directory().resolve("config.db"));
         journal = Workload.journal(scratch);

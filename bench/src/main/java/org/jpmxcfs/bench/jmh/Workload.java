@@ -13,7 +13,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 
-/** What the benchmarks write: configurations of guests, each of 512 bytes. */
+/** What the benchmarks write: configurations of guests. */
 final class Workload {
     static final int FILES = 1_000;
 
@@ -23,7 +23,6 @@ final class Workload {
      */
     static final int ENTRIES_BETWEEN_DROPS = 1 << 16;
 
-    private static final int BYTES = 512;
     private static final long TIME_MILLIS = 1_700_000_000_000L;
     private static final long SEED = 20_251_122;
 
@@ -63,8 +62,8 @@ final class Workload {
     }
 
     /** A write to each of them. */
-    static Mutation.Write[] overwrites() {
-        byte[] content = new byte[BYTES];
+    static Mutation.Write[] overwrites(int payloadBytes) {
+        byte[] content = new byte[payloadBytes];
         new Random(SEED).nextBytes(content);
         return IntStream.range(0, FILES)
                 .mapToObj(i -> new Mutation.Write(guest(i), 0, content))
