@@ -8,9 +8,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
-/**
- * Appending a write to the journal, which the background sync follows at its own pace.
- */
+/** Appending a write to the journal, which the background sync follows at its own pace. */
 public class AppendBenchmark extends WritePath {
     private Scratch scratch;
     private ChronicleJournal journal;

@@ -13,8 +13,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A write on a follower of three Raft members, which share one process and use TLS.
- * The costs are those of all members together.
+ * A write on a follower of three Raft members, which share one process and use TLS. The costs are
+ * those of all members together.
  *
  * <p>The members' clock slows down once there is a leader. Otherwise a busy machine would add
  * heartbeats, retries, elections and flushes to each write.

@@ -19,8 +19,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The whole path of a write below the mount: encode, append, apply, with the
- * write-behind at work.
+ * The whole path of a write below the mount: encode, append, apply, with the write-behind at work.
  */
 public class SubmitBenchmark extends WritePath {
     @Param({"off", "on"})

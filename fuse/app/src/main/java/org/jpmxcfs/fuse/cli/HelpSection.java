@@ -40,37 +40,40 @@ import picocli.CommandLine.Help;
  * A heading of {@code jpmxcfs --help} with its commands.
  *
  * @param commands classes with {@link Command}, in the order of the help
+ * @param shortcuts subcommands, such as {@code node backup}, that follow them in the help
  */
-record HelpSection(String heading, List<Class<?>> commands) {
-    /** The help also lists {@code cluster demo} here. */
-    private static final HelpSection FIRST =
-            section(
-                    "Getting started",
-                    MountCommand.class,
-                    UmountCommand.class,
-                    ReplayCommand.class,
-                    LogCommand.class);
-
+record HelpSection(String heading, List<Class<?>> commands, List<String> shortcuts) {
+    /** The first section has the commands of docs/everyday.md, in the same order. */
     private static final List<HelpSection> ALL =
             List.of(
-                    FIRST,
                     section(
-                            "History and undo",
-                            ObserveCommand.class,
-                            HistoryCommand.class,
-                            BlameCommand.class,
-                            DiffCommand.class,
+                                    "Everyday commands",
+                                    HealthCommand.class,
+                                    HistoryCommand.class,
+                                    BlameCommand.class,
+                                    DiffCommand.class,
+                                    UndoCommand.class,
+                                    RestoreCommand.class,
+                                    TryCommand.class,
+                                    CheckCommand.class,
+                                    LogCommand.class)
+                            .withShortcut("node backup"),
+                    section(
+                                    "Getting started",
+                                    ObserveCommand.class,
+                                    ServiceCommand.class,
+                                    MountCommand.class,
+                                    UmountCommand.class)
+                            .withShortcut("cluster demo"),
+                    section(
+                            "More of the history",
                             ShowCommand.class,
-                            UndoCommand.class,
-                            RestoreCommand.class,
-                            CheckCommand.class,
                             WatchCommand.class,
                             QueryCommand.class,
                             WebCommand.class,
                             AuditCommand.class),
                     section(
                             "Planned changes",
-                            TryCommand.class,
                             ConfirmCommand.class,
                             PullCommand.class,
                             DriftCommand.class,
@@ -78,17 +81,24 @@ record HelpSection(String heading, List<Class<?>> commands) {
                     section(
                             "Nodes and clusters",
                             StatusCommand.class,
-                            HealthCommand.class,
-                            ServiceCommand.class,
                             ClusterCommand.class,
                             NodeCommand.class),
-                    section("Repair", DbCommand.class, JournalCommand.class, StrayCommand.class));
+                    section(
+                            "Repair",
+                            ReplayCommand.class,
+                            DbCommand.class,
+                            JournalCommand.class,
+                            StrayCommand.class));
 
     /** The heading of the commands that are methods of {@link Main}. */
     private static final String DEVELOPMENT = "Development";
 
     private static HelpSection section(String heading, Class<?>... commands) {
-        return new HelpSection(heading, List.of(commands));
+        return new HelpSection(heading, List.of(commands), List.of());
+    }
+
+    private HelpSection withShortcut(String name) {
+        return new HelpSection(heading, commands, List.of(name));
     }
 
     /** The commands of all sections. */
@@ -112,10 +122,10 @@ record HelpSection(String heading, List<Class<?>> commands) {
                     listed.put(name, remaining.remove(name));
                 }
             }
-            if (section.equals(FIRST)) {
+            for (String shortcut : section.shortcuts) {
+                String[] words = shortcut.split(" ", 2);
                 listed.put(
-                        "cluster demo",
-                        program.subcommands().get("cluster").subcommands().get("demo"));
+                        shortcut, program.subcommands().get(words[0]).subcommands().get(words[1]));
             }
             text.append(render(program, section.heading, listed));
         }

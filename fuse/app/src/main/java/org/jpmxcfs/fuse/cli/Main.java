@@ -49,12 +49,11 @@ import picocli.CommandLine.ScopeType;
         usageHelpAutoWidth = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  jpmxcfs mount /tmp/pve --data-dir=/tmp/pve-data",
-            "  jpmxcfs replay --to=now --into=/tmp/replayed.db",
-            "  jpmxcfs log --follow",
-            "  jpmxcfs cluster demo /tmp/demo",
             "  jpmxcfs history",
-            "  jpmxcfs undo kqzmtwbr"
+            "  jpmxcfs undo kqzmtwbr",
+            "  jpmxcfs log --follow",
+            "  jpmxcfs mount /tmp/pve --data-dir=/tmp/pve-data",
+            "  jpmxcfs cluster demo /tmp/demo"
         })
 public final class Main implements CommandHost.Program {
     /** Runs one command and exits: 0 when done, 1 when it failed, 2 when it was used wrongly. */

@@ -56,7 +56,7 @@ class GoldenHelpTest {
         }
 
         assertEquals(
-                List.of("mount", "umount", "observe", "db edit", "package", "test"), withoutJson);
+                List.of("observe", "mount", "umount", "db edit", "package", "test"), withoutJson);
     }
 
     @Test
