@@ -64,6 +64,8 @@
     <test.jvm.limits>-Xmx2g</test.jvm.limits>
     <!-- Tests are short: the second compiler and a collector with threads of its own would cost more than they save. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
+    <!-- With Java's second compiler: for benchmarks, and for long simulations, which take half the processor time with it. -->
+    <test.jvm.computing>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} -XX:+UseSerialGC</test.jvm.computing>
 
     <!-- The quick tier of tests. The profiles "all" and "long" choose the other tiers: see CONTRIBUTING.md. -->
     <!-- Tags of unit tests that do not run. -->

@@ -13,8 +13,6 @@
   <description>Benchmarks, and the checks over all modules.</description>
 
   <properties>
-    <!-- With Java's second compiler: for benchmarks, and for long simulations, which take half the processor time with it. -->
-    <test.jvm.computing>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} -XX:+UseSerialGC</test.jvm.computing>
     <jazzer.version>0.30.0</jazzer.version>
   </properties>
 
@@ -119,7 +117,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- For the simulation: a store in memory, and replicas that are broken on purpose. -->
+    <!-- For the simulation, into which known faults are built. -->
     <dependency>
       <groupId>org.jpmxcfs</groupId>
       <artifactId>jpmxcfs-materializer</artifactId>
@@ -147,30 +145,6 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>computing,${test.excluded}</excludedGroups>
-              <forkCount>2</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <id>computing</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>computing</groups>
-              <argLine>${test.jvm.computing} ${test.jvm.rounds}</argLine>
-              <!-- Each uses all processors. -->
-              <forkCount>1</forkCount>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

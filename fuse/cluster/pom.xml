@@ -41,6 +41,33 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludedGroups>computing,${test.excluded}</excludedGroups>
+                </configuration>
+              </execution>
+              <execution>
+                <id>computing</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>computing</groups>
+                  <argLine>${test.jvm.computing} ${test.jvm.rounds}</argLine>
+                  <!-- Each uses all processors. -->
+                  <forkCount>1</forkCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jpmxcfs.bench.faults.ChangedProgram.Change;
-import org.jpmxcfs.bench.simulation.ClusterScenario;
+import org.jpmxcfs.fuse.cluster.simulation.ClusterScenario;
 
 /**
  * Known faults, each built in by changing one place of a source file. A new one names a program

@@ -1,4 +1,4 @@
-package org.jpmxcfs.bench.simulation;
+package org.jpmxcfs.fuse.cluster.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package org.jpmxcfs.bench.simulation;
+package org.jpmxcfs.fuse.cluster.simulation;
 
 import org.jpmxcfs.fuse.cluster.ordering.TreeState;
 import org.jpmxcfs.log.model.Entry;

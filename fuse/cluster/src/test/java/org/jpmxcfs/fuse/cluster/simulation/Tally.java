@@ -1,4 +1,4 @@
-package org.jpmxcfs.bench.simulation;
+package org.jpmxcfs.fuse.cluster.simulation;
 
 /** What happened in many runs, to see that they are worth something. */
 final class Tally {

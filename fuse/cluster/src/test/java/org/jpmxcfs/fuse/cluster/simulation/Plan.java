@@ -1,4 +1,4 @@
-package org.jpmxcfs.bench.simulation;
+package org.jpmxcfs.fuse.cluster.simulation;
 
 import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.model.Limits;

@@ -1,4 +1,4 @@
-package org.jpmxcfs.bench.simulation;
+package org.jpmxcfs.fuse.cluster.simulation;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import org.jpmxcfs.bench.simulation.SimulatedNode.Io;
+import org.jpmxcfs.fuse.cluster.simulation.SimulatedNode.Io;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.seeds.Violation;
 

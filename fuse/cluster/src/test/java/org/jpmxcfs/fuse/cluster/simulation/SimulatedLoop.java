@@ -1,4 +1,4 @@
-package org.jpmxcfs.bench.simulation;
+package org.jpmxcfs.fuse.cluster.simulation;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
