@@ -17,7 +17,7 @@
     </license>
   </licenses>
 
-  <!-- The arrows between the modules are drawn in docs/internals/architecture.md and held by ArchitectureTest in bench. -->
+  <!-- The arrows between the modules are drawn in docs/internals/architecture.md and held by ArchitectureTest. -->
   <modules>
     <module>log</module>
     <module>materializer</module>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>jpmxcfs-bench</artifactId>
   <name>jpmxcfs bench</name>
-  <description>Benchmarks, and the checks over all modules.</description>
+  <description>Benchmarks, and searches for faults.</description>
 
   <properties>
     <jazzer.version>0.30.0</jazzer.version>

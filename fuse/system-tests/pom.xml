@@ -10,7 +10,7 @@
   </parent>
   <artifactId>jpmxcfs-system-tests</artifactId>
   <name>jpmxcfs system-tests</name>
-  <description>Tests of the built program, with real mounts, processes and networks.</description>
+  <description>Tests of the built program, with real mounts, processes and networks; and of the architecture.</description>
 
   <dependencies>
     <dependency>
@@ -166,6 +166,11 @@
           <groupId>org.jpmxcfs</groupId>
           <artifactId>jpmxcfs-app</artifactId>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -1,4 +1,4 @@
-package org.jpmxcfs.bench;
+package org.jpmxcfs.architecture;
 
 import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * remedy.
  */
 class TidyTest {
-    private static final Path ROOT = Path.of("..");
+    private static final Path ROOT = Path.of("../..");
     private static final Pattern LEFT_OVER =
             Pattern.compile("(?i)\\b(todo|fixme|xxx)\\b|UnsupportedOperationException");
 

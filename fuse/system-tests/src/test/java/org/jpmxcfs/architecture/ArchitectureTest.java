@@ -1,4 +1,4 @@
-package org.jpmxcfs.bench;
+package org.jpmxcfs.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
@@ -64,7 +64,6 @@ class ArchitectureTest {
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .withImportOption(place -> !place.contains("-tests.jar")) // of other modules
-                    .withImportOption(place -> !place.contains("/jmh_generated/"))
                     .importPackages("org.jpmxcfs");
 
     private static final String ROOT = "org.jpmxcfs.";
@@ -98,7 +97,7 @@ class ArchitectureTest {
         Document pom =
                 DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
-                        .parse(Path.of("..", module, "pom.xml").toFile());
+                        .parse(Path.of("../..", module, "pom.xml").toFile());
         String own =
                 "/project/dependencies/dependency[groupId='org.jpmxcfs' and not(scope='test')]/artifactId";
         NodeList used =
@@ -126,7 +125,7 @@ class ArchitectureTest {
     })
     void shouldKeepEachTechnologyInItsPackages(String technology, String homes) {
         String[] packages =
-                Stream.of((homes + "|bench").split("\\|"))
+                Stream.of(homes.split("\\|"))
                         .map(home -> ROOT + home + "..")
                         .toArray(String[]::new);
         classes()
@@ -213,9 +212,9 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @CsvSource({
-        "nothing else runs a command, fuse.cli.., fuse.cli..|bench..",
+        "nothing else runs a command, fuse.cli.., fuse.cli..",
         "cli and http are two faces of the same services, fuse.http|fuse.http.api|fuse.http.page, fuse.node..|fuse.historyprocess|fuse.http..",
-        "only a node decides which binding serves, fuse.mount.kernel..|fuse.mount.libfuse2.., fuse.mount.*..|fuse.node..|bench..",
+        "only a node decides which binding serves, fuse.mount.kernel..|fuse.mount.libfuse2.., fuse.mount.*..|fuse.node..",
         "only a node decides which engine orders, fuse.cluster.ordering.*..|fuse.cluster.observer, fuse.cluster.ordering.*..|fuse.cluster.observer|fuse.node.."
     })
     void shouldLetOnlyTheseKnowARoom(String reason, String rooms, String friends) {
@@ -423,8 +422,6 @@ class ArchitectureTest {
     void shouldRenameFilesDurably() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(ROOT + "bench..")
-                .and()
                 .doNotHaveSimpleName("DurableFiles")
                 .and()
                 .doNotHaveSimpleName("MountedFiles")
