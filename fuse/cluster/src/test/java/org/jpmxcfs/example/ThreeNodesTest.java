@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The example is a part of the stable API: it must keep working unchanged. */
 class ThreeNodesTest {
     private static final Path SOURCE = Path.of("src/test/java/org/jpmxcfs/example/ThreeNodes.java");
 

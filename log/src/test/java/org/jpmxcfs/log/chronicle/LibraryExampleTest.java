@@ -2,6 +2,7 @@ package org.jpmxcfs.log.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the examples of the manual, each in a Java of its own, with the options that the page names.
+ * They are the stable API: users have copied them, so they must keep working unchanged.
  */
 @Tag("slow")
 class LibraryExampleTest {
@@ -73,6 +76,27 @@ class LibraryExampleTest {
                 assertEquals("3 DELETE grüße.cfg", lines.readLine());
             } finally {
                 follower.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    /** The page names these members in its text, and its programs do not use them. */
+    @Test
+    void shouldRefuseASecondWriterAndShowAReaderWhatIsCommitted() throws IOException {
+        JournalConfig config = JournalConfig.of(directory.resolve("journal"), "boot-1");
+        try (ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system())) {
+            journal.append(new Entry(1, 1, 0, 0, 0, new Mutation.Create(Location.of("a"))));
+            journal.saveCommitted(1);
+            journal.append(new Entry(2, 1, 0, 0, 0, new Mutation.Create(Location.of("b"))));
+
+            JournalException refusal =
+                    assertThrows(
+                            JournalException.class,
+                            () -> ChronicleJournal.open(config, InstantSource.system()));
+
+            assertEquals(JournalException.Reason.IN_USE, refusal.reason());
+            try (ReadOnlyJournal reading = ReadOnlyJournal.open(config.directory())) {
+                assertEquals(1, reading.committedIndex());
             }
         }
     }
