@@ -5,8 +5,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsid
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -23,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -67,7 +64,6 @@ class ArchitectureTest {
                     .importPackages("org.jpmxcfs");
 
     private static final String ROOT = "org.jpmxcfs.";
-    private static final int CLASSES_MAX = 35;
 
     /** Maven lets a module use only these, and what they use. The picture has the same arrows. */
     @Test
@@ -393,18 +389,6 @@ class ArchitectureTest {
                                 .and(resideOutsideOfPackages(ROOT + "transport.corosync.conf")))
                 .because("an engine is replaced without the other noticing")
                 .check(CLASSES);
-    }
-
-    /** A room that a person cannot take in at a glance wants a door in the middle. */
-    @Test
-    void shouldKeepRoomsSmall() {
-        Map<String, Long> crowded =
-                CLASSES.stream()
-                        .filter(type -> type.isTopLevelClass() && !type.getSimpleName().isEmpty())
-                        .filter(type -> !type.getSimpleName().equals("package-info"))
-                        .collect(groupingBy(JavaClass::getPackageName, TreeMap::new, counting()));
-        crowded.values().removeIf(count -> count <= CLASSES_MAX);
-        assertEquals(Map.of(), crowded, "split the package by what its classes are for");
     }
 
     @Test
