@@ -26,7 +26,6 @@ import org.jpmxcfs.log.JournalException.Reason;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.SyncRule;
-import org.jpmxcfs.log.chronicle.JournalDirectory.WriterLock;
 import org.jpmxcfs.log.chronicle.SegmentLifecycle.Beginning;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.BackgroundTask;

@@ -21,7 +21,6 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
-import org.jpmxcfs.log.chronicle.JournalDirectory.WriterLock;
 import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.model.Entry;
 
@@ -460,7 +459,7 @@ public final class JournalFiles {
             WriterLock lock = WriterLock.takeUnlessHeld(directory);
             try (lock) {
                 Repair.mark(directory); // a vote may be lost
-                Repair.SegmentCopy.writeEmpty(next, copy);
+                SegmentCopy.writeEmpty(next, copy);
                 DurableFiles.move(copy, JournalDirectory.fileOf(directory, next.cycle()));
             }
         }
@@ -518,7 +517,7 @@ public final class JournalFiles {
                     Repair.mark(directory); // a vote may be lost
                 }
                 Path copy = directory.resolve(JournalDirectory.COPYING);
-                Repair.SegmentCopy.write(segment, end, replaced, substitutes, copy);
+                SegmentCopy.write(segment, end, replaced, substitutes, copy);
                 Path file = JournalDirectory.fileOf(directory, segment.cycle());
                 Repair.exchange(file, copy, now).ifPresent(kept::add);
             }

@@ -147,7 +147,7 @@ final class SegmentScan implements AutoCloseable {
 
     /** Opens the file that Chronicle wrote, even if there is a compressed one. */
     static SegmentScan openUncompressed(Path file) throws IOException {
-        return new SegmentScan(SegmentBytes.PlainSegment.open(file), 0);
+        return new SegmentScan(PlainSegment.open(file), 0);
     }
 
     static SegmentScan openBefore(Path file, long index) throws IOException {

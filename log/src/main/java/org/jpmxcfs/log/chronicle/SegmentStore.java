@@ -21,7 +21,6 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalException.Reason;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.chronicle.CompressedSegment.Block;
-import org.jpmxcfs.log.chronicle.CompressedSegment.BlockLayout;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.util.DiskSpace;

@@ -15,7 +15,6 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.chronicle.CompressedSegment.Block;
-import org.jpmxcfs.log.chronicle.CompressedSegment.BlockLayout;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;

@@ -10,7 +10,6 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
-import org.jpmxcfs.materializer.history.Timeline.EntryAtTime;
 
 /**
  * Reads the entries that tell which one was the last at a time. Where their times are in order, it

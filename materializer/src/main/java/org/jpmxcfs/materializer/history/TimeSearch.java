@@ -2,7 +2,6 @@ package org.jpmxcfs.materializer.history;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.jpmxcfs.materializer.history.Timeline.EntryAtTime;
 
 /**
  * Finds the last entry at a time, although clocks of nodes may be wrong.

@@ -54,14 +54,6 @@ public final class Timeline implements AutoCloseable {
     private LiveHistory history; // null until it is needed
     private Timeline archive; // null if the history begins with the journal
 
-    /**
-     * The last entry at a time.
-     *
-     * @param isUncertain whether a clock was set back around that time, or the clocks of the nodes
-     *     disagreed by minutes
-     */
-    public record EntryAtTime(long index, boolean isUncertain) {}
-
     private Timeline(
             EntrySource entries,
             UUID journalId,

@@ -127,7 +127,7 @@ class TimeLookupTest {
 
         // then
         assertEquals(
-                new Timeline.EntryAtTime(2, false),
+                new EntryAtTime(2, false),
                 new TimeLookup(entries, index, 0).find(3 * hour, FUTURE, 4));
         assertEquals(
                 TimeSearch.NONE, new TimeLookup(entries, index, 0).find(hour, FUTURE, 2).index());

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.history.EntryAtTime;
 import org.jpmxcfs.materializer.history.Timeline;
-import org.jpmxcfs.materializer.history.Timeline.EntryAtTime;
 
 /**
  * What the history knows about a moment; the only place that decides this.
