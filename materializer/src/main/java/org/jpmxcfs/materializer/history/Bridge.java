@@ -17,7 +17,7 @@ import org.jpmxcfs.log.model.Transfer;
 /**
  * The substitutes that replace a range of consecutive entries in a damaged journal. There is
  * exactly one substitute for each index of the range. They restore the tree that the lost entries
- * had led to by a {@link Transfer}: a beginning, the changed rows, and a commit. {@link
+ * had led to by a {@link Transfer}: a beginning, the changed rows, and a commit. {@code
  * BridgePlanner} explains how they are computed.
  *
  * @param ending the last substitutes, at least one. Earlier indexes get padding: entries that
@@ -40,7 +40,7 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
     }
 
     /** The beginning of the transfer of a bridge, which leads to a version of the tree. */
-    static Transfer.Begun begun(long version, boolean lacksContents) {
+    public static Transfer.Begun begun(long version, boolean lacksContents) {
         String caveat = lacksContents ? "; files whose content was lost count as changed" : "";
         return new Transfer.Begun(Transfer.Source.DATABASE, 0, version, REASON + caveat);
     }

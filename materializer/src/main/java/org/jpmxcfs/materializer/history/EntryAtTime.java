@@ -1,6 +1,5 @@
 package org.jpmxcfs.materializer.history;
 
-
 /**
  * The last entry at a time.
  *

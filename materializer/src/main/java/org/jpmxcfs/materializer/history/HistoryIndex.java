@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -30,6 +31,8 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.BinarySearch;
 import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.LockTable;
+import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,6 +152,11 @@ public final class HistoryIndex {
         if (!parts.isEmpty() && last(parts).isIntact()) {
             receiver.accept(last(parts).lastIndex(), last(parts).end());
         }
+    }
+
+    /** Whether the index in a directory has a stored state, of whichever journal. */
+    public static boolean hasStates(Path directory) {
+        return !files(directory, STATE).isEmpty();
     }
 
     /** The files with this ending, in the order of their entries. */
@@ -286,13 +294,27 @@ public final class HistoryIndex {
      * The oldest stored state as of {@code index} or a later entry, even an unreadable one; or
      * null.
      */
-    StateFile stateFrom(long index) {
+    private StateFile stateFrom(long index) {
         return files(directory, STATE).stream()
                 .filter(file -> lastIndexOf(file) >= index)
                 .map(this::state)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /**
+     * The oldest stored state from {@code first} to before {@code end}. Only the rows of the tree
+     * are valid, not its contents.
+     */
+    public Optional<Tree> rowsBetween(long first, long end) {
+        StateFile state = stateFrom(first);
+        if (state == null || state.index() >= end) {
+            return Optional.empty();
+        }
+        TreeLoader loader = new TreeLoader();
+        state.load(loader);
+        return Optional.of(loader.load(state::zeros, new LockTable(() -> 0), 0));
     }
 
     private StateFile state(Path file) {
@@ -433,6 +455,16 @@ public final class HistoryIndex {
             }
         }
         return found;
+    }
+
+    /** What the intact parts have stored about a name at one entry. It reads no entry. */
+    public Stream<PathChange> storedChanges(String name, long index) {
+        return parts.stream()
+                .filter(part ->
+                        part.firstIndex() <= index && index <= part.lastIndex() && part.isIntact())
+                .flatMap(part -> part.changesOf(name).stream())
+                .map(IndexPart.LocatedChange::change)
+                .filter(change -> change.index() == index);
     }
 
     /** The changes of a name in one part, oldest first. */

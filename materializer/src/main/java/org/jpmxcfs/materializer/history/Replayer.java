@@ -49,6 +49,10 @@ public final class Replayer implements AutoCloseable {
     private boolean isDirectoryChanged;
 
     /** Starts from the state of {@code tree}; the reader is at the entry after it. */
+    public Replayer(Tree tree, JournalReader reader) {
+        this(tree, reader, changes -> {});
+    }
+
     Replayer(Tree tree, JournalReader reader, Sink sink) {
         this.tree = tree;
         this.reader = reader;

@@ -323,14 +323,14 @@ public final class Timeline implements AutoCloseable {
             base.load(loader);
         }
         Tree tree = loader.load(inode -> base.read(inode), new LockTable(() -> 0), Long.MAX_VALUE);
-        return new Replayer(tree, entries.reader(baseIndex + 1), changes -> {});
+        return new Replayer(tree, entries.reader(baseIndex + 1));
     }
 
     private Replayer replayerFrom(StateFile state, ContentSource contents) throws IOException {
         TreeLoader loader = new TreeLoader();
         state.load(loader);
         Tree tree = loader.load(contents, new LockTable(() -> 0), Long.MAX_VALUE);
-        return new Replayer(tree, entriesAfter(state), changes -> {});
+        return new Replayer(tree, entriesAfter(state));
     }
 
     JournalReader entriesAfter(StateFile state) throws IOException {
@@ -374,7 +374,7 @@ public final class Timeline implements AutoCloseable {
         return lastIndex - Math.max(baseIndex, historyIndex.through()) <= NEAR_ENTRIES;
     }
 
-    HistoryIndex historyIndex() {
+    public HistoryIndex historyIndex() {
         return historyIndex;
     }
 

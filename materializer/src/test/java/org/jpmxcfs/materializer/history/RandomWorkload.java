@@ -17,7 +17,7 @@ import org.jpmxcfs.materializer.tree.TreeLoader;
 /**
  * The entries of a small cluster, addressed by inode as a mount does, or by path as Corosync does.
  */
-final class RandomWorkload {
+public final class RandomWorkload {
     private static final int GUEST_COUNT = 12;
 
     private final Random random;
@@ -31,7 +31,7 @@ final class RandomWorkload {
         this.isByInode = random.nextLong() % 2 == 0; // the first boolean is the same for near seeds
     }
 
-    static List<Entry> entries(Random random, int countMin) {
+    public static List<Entry> entries(Random random, int countMin) {
         RandomWorkload workload = new RandomWorkload(random);
         for (String path :
                 List.of(
@@ -50,7 +50,7 @@ final class RandomWorkload {
         return workload.entries;
     }
 
-    static Tree emptyTree() {
+    public static Tree emptyTree() {
         return new TreeLoader().load(inode -> new byte[0], new LockTable(() -> 0), Long.MAX_VALUE);
     }
 

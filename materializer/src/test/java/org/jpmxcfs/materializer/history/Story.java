@@ -12,14 +12,14 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 
 /** A journal that a test writes; entry n was asked for at second 1000 + n by node 1. */
-final class Story {
-    static final UUID JOURNAL_ID = UUID.fromString("00000000-0000-4000-8000-000000000001");
+public final class Story {
+    public static final UUID JOURNAL_ID = UUID.fromString("00000000-0000-4000-8000-000000000001");
 
-    final InMemoryJournal journal = new InMemoryJournal();
+    public final InMemoryJournal journal = new InMemoryJournal();
     private long aheadMillis;
     private Author by = Author.UNKNOWN;
 
-    long add(Mutation mutation) {
+    public long add(Mutation mutation) {
         long index = journal.lastIndex() + 1;
         long millis = (1000 + index) * 1000 + aheadMillis;
         journal.append(new Entry(index, 0, 1, 0, millis, by, mutation));
@@ -38,36 +38,36 @@ final class Story {
         return this;
     }
 
-    Story directories(String... paths) {
+    public Story directories(String... paths) {
         for (String path : paths) {
             add(new Mutation.MakeDirectory(Location.of(path)));
         }
         return this;
     }
 
-    Story create(String path, String text) {
+    public Story create(String path, String text) {
         add(new Mutation.Create(Location.of(path)));
         return write(path, text);
     }
 
-    Story write(String path, String text) {
+    public Story write(String path, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         add(new Mutation.Write(Location.of(path), 0, bytes));
         return this;
     }
 
-    Story rename(String from, String to) {
+    public Story rename(String from, String to) {
         add(new Mutation.Rename(Location.of(from), Location.of(to)));
         return this;
     }
 
-    Story delete(String path) {
+    public Story delete(String path) {
         add(new Mutation.Delete(Location.of(path)));
         return this;
     }
 
     /** As Proxmox's tools write: another file, renamed over the old one. */
-    Story replace(String path, String text) {
+    public Story replace(String path, String text) {
         return create(path + ".tmp.7", text).rename(path + ".tmp.7", path);
     }
 

@@ -1,4 +1,4 @@
-package org.jpmxcfs.materializer.history;
+package org.jpmxcfs.materializer.repair;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,6 +25,9 @@ import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.history.AtomicWrites;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.NodeType;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -269,13 +272,7 @@ final class TreeInference {
         if (isInNewDirectory || (guest != null && seenGuests.contains(guest.id()))) {
             return false;
         }
-        long index = rename.index();
-        return history.parts().stream()
-                .filter(part ->
-                        part.firstIndex() <= index && index <= part.lastIndex() && part.isIntact())
-                .flatMap(part -> part.changesOf(target).stream())
-                .map(IndexPart.LocatedChange::change)
-                .noneMatch(change -> change.index() == index && !change.replaces());
+        return history.storedChanges(target, rename.index()).allMatch(PathChange::replaces);
     }
 
     private void addStep(Usage node, Entry entry) {

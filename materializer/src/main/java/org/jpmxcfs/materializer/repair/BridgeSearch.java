@@ -1,4 +1,4 @@
-package org.jpmxcfs.materializer.history;
+package org.jpmxcfs.materializer.repair;
 
 import java.io.IOException;
 import java.util.List;
@@ -13,6 +13,8 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -120,7 +122,7 @@ record BridgeSearch(
     private boolean leadsToAnchor(Tree trial, TreeInference inference) throws IOException {
         long version = trial.version();
         JournalReader reader = entries.reader(trial.appliedIndex() + 1);
-        try (Replayer replayer = new Replayer(trial, reader, changes -> {})) {
+        try (Replayer replayer = new Replayer(trial, reader)) {
             while (trial.appliedIndex() < lastReadable) {
                 Entry entry = replayer.next(lastReadable);
                 if (namesMissingRow(entry, trial, version)) {

@@ -1,4 +1,4 @@
-package org.jpmxcfs.materializer.history;
+package org.jpmxcfs.materializer.repair;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,6 +26,15 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.Bridge;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.HistoryIndexer;
+import org.jpmxcfs.materializer.history.HistoryInternals;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.RandomWorkload;
+import org.jpmxcfs.materializer.history.Replayer;
+import org.jpmxcfs.materializer.history.Story;
+import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -148,10 +157,7 @@ class BridgePlannerTest {
         List<Entry> mixed = new ArrayList<>(before.subList(0, index - 1));
         mixed.addAll(from.subList(index - 1, from.size()));
         boolean isTorn = Bridge.isTornBefore(new ListedEntries(mixed, List.of()), index);
-        assertEquals(
-                isTorn,
-                mixed.stream().anyMatch(new Bridge.TearSearch()::findsTearWith),
-                "a replay agrees with the check");
+        assertEquals(isTorn, HistoryInternals.hasTear(mixed), "a replay agrees with the check");
         return isTorn;
     }
 
@@ -396,11 +402,11 @@ class BridgePlannerTest {
 
     private void index(List<Entry> entries) throws IOException {
         HistoryIndexer indexer =
-                new HistoryIndexer(directory, directory.resolve("base.db"), 200, 20, 1 << 20);
+                HistoryInternals.eagerIndexer(directory, directory.resolve("base.db"));
         while (indexer.advance(new ListedEntries(entries, List.of()), Story.JOURNAL_ID)) {
             // One part at a time.
         }
-        assertFalse(HistoryIndex.files(HistoryIndex.in(directory), HistoryIndex.STATE).isEmpty());
+        assertTrue(HistoryIndex.hasStates(HistoryIndex.in(directory)));
     }
 
     private Path store(List<Entry> entries, long index, String name) throws IOException {

@@ -1,4 +1,4 @@
-package org.jpmxcfs.materializer.history;
+package org.jpmxcfs.materializer.repair;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +22,12 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
+import org.jpmxcfs.materializer.history.Bridge;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Replayer;
+import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -127,7 +133,7 @@ public final class BridgePlanner {
             long millis = Files.getLastModifiedTime(database).toMillis();
             BridgePlanner planner =
                     new BridgePlanner(entries, journalId, unreadable, tree, millis, progress);
-            if (!HistoryIndex.files(indexDirectory, HistoryIndex.STATE).isEmpty()) {
+            if (HistoryIndex.hasStates(indexDirectory)) {
                 try {
                     return planner.planFrom(baseFile, indexDirectory);
                 } catch (IOException | RuntimeException e) {
@@ -322,13 +328,7 @@ public final class BridgePlanner {
 
     /** The first known tree at or after an index. Only its rows are valid, not its contents. */
     private Tree anchorFrom(long index, HistoryIndex history) {
-        StateFile state = history.stateFrom(index);
-        if (state == null || state.index() >= database.appliedIndex()) {
-            return database;
-        }
-        TreeLoader loader = new TreeLoader();
-        state.load(loader);
-        return loader.load(state::zeros, new LockTable(() -> 0), 0);
+        return history.rowsBetween(index, database.appliedIndex()).orElse(database);
     }
 
     private Optional<EntryRange> rangeAfter(long index) {

@@ -1,4 +1,4 @@
-package org.jpmxcfs.materializer.history;
+package org.jpmxcfs.materializer.repair;
 
 import java.util.List;
 import java.util.Map;
@@ -9,6 +9,7 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.materializer.history.Bridge;
 
 /**
  * Presents a damaged journal as it will be after its repair, without changing any file. An index
