@@ -57,7 +57,7 @@ class CompletionTest {
         "cluster switch-engine l, ''",
         "rep, replay",
         "db ba, ''",
-        "restore --u, ''",
+        "mount --det, ''",
         "pack, ''"
     })
     void shouldOffer(String typed, String offered) throws IOException {

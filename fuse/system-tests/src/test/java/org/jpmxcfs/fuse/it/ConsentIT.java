@@ -126,7 +126,6 @@ class ConsentIT {
         for (String line :
                 List.of(
                         "restore / --at=" + before,
-                        "restore notes --undo=" + after,
                         "undo " + after + " notes",
                         "history redact notes --text-file=BESIDE/password",
                         "apply BESIDE/checkout --only=datacenter.cfg")) {

@@ -125,7 +125,7 @@ class DayIT {
 
         // when the last one is taken back by the number that is shown
         String number = lines.get(lines.size() - 1).strip().split(" ")[0];
-        daemon.run("restore", "--yes", file, "--undo=" + number).requireSuccess();
+        daemon.run("undo", "--yes", number, file).requireSuccess();
 
         // then
         assertEquals("abc", Files.readString(daemon.mount("storage.cfg")));

@@ -22,7 +22,6 @@ import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PlanOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
-import org.jpmxcfs.fuse.cli.text.UndoDialogue;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -34,7 +33,6 @@ import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.undo.PlanPreview;
 import org.jpmxcfs.fuse.history.undo.Restoration;
-import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -84,13 +82,6 @@ public final class RestoreCommand extends PrintingCommand {
     private Moment at;
 
     @Option(
-            names = "--undo",
-            paramLabel = "N",
-            hidden = true,
-            description = "Another form of 'jpmxcfs undo N PATH'.")
-    private Long undone;
-
-    @Option(
             names = "--exact",
             description =
                     "With --at: also delete the new files that otherwise stay, such as keys, unknown files, and stopped guests that have disks.")
@@ -130,16 +121,11 @@ public final class RestoreCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        if (at != null && undone != null) {
-            throw misuse("choose one of --at and --undo");
-        }
         requireBeside("--exact", "--at");
-        if (undone == null) {
-            requireBeside("--dry-run", "--at");
-            requireBeside("--json", "--at", "--into");
-        }
-        if (into != null && (undone != null || isExact || isDry)) {
-            throw misuse("--into cannot be combined with --undo, --exact or --dry-run");
+        requireBeside("--dry-run", "--at");
+        requireBeside("--json", "--at", "--into");
+        if (into != null && (isExact || isDry)) {
+            throw misuse("--into cannot be combined with --exact or --dry-run");
         }
         TreePath given = TreePath.of(path);
         if (into != null) {
@@ -147,9 +133,7 @@ public final class RestoreCommand extends PrintingCommand {
             return;
         }
         TreePath treePath = new TreePath(given.name(), dataDir.targetFor(given));
-        if (undone != null) {
-            undo(treePath);
-        } else if (at != null) {
+        if (at != null) {
             restore(treePath);
         } else {
             printVersions(treePath);
@@ -232,25 +216,6 @@ public final class RestoreCommand extends PrintingCommand {
         output.finish();
         out.println(
                 "Give --at=CHANGE for the version after a change; 'jpmxcfs undo CHANGE' reverts a single change.");
-    }
-
-    /** As every restore, it prints new findings and goes on: scripts rely on that. */
-    private void undo(TreePath treePath) throws IOException {
-        RestorationTarget target = api.target(treePath.mount());
-        UndoPlan plan =
-                NodeHistory.read(
-                        dataDir.withJournalOf(treePath),
-                        reading(),
-                        history -> {
-                            Subject subject =
-                                    history.subject(path, treePath.name(), OptionalLong.of(undone));
-                            return history.planUndo(
-                                    target,
-                                    new UndoOptions(true),
-                                    undo -> undo.of(undone, subject));
-                        });
-        new UndoDialogue(out, err, json.isWanted(), isDry, yes::ask)
-                .run(plan, treePath.mount().status());
     }
 
     private Planned plan(TreePath treePath, RestorationTarget target, HistoryReader history)
