@@ -77,6 +77,7 @@ class GoldenHelpTest {
             "backup",
             "tail -f",
             "mount /nonexistent/dir /nonexistent/data",
+            "restore storage.cfg",
             "status --jsn",
             "status a b",
             "umount /nonexistent/dir",

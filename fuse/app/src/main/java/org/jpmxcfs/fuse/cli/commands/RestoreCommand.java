@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
-import org.jpmxcfs.fuse.audit.RemovedVersions;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cli.options.ApiOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
@@ -18,7 +17,6 @@ import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.options.YesOption;
-import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PlanOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
@@ -27,22 +25,19 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Examination;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.ChangeFilter;
-import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.undo.PlanPreview;
 import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
-import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,8 +61,6 @@ import picocli.CommandLine.Parameters;
             "  jpmxcfs restore / --at=yesterday --into=/root/then.db"
         })
 public final class RestoreCommand extends PrintingCommand {
-    private static final int VERSIONS = 10;
-
     @Parameters(paramLabel = "PATH", description = NodeHistory.FORMS + "; / is the whole tree.")
     private String path;
 
@@ -123,20 +116,19 @@ public final class RestoreCommand extends PrintingCommand {
     protected void run() throws IOException {
         requireBeside("--exact", "--at");
         requireBeside("--dry-run", "--at");
-        requireBeside("--json", "--at", "--into");
+        if (at == null && into == null) {
+            throw misuse(
+                    "give --at=CHANGE or --at=TIME; 'jpmxcfs history %s' lists the changes"
+                            .formatted(ShellWord.of(path)));
+        }
         if (into != null && (isExact || isDry)) {
             throw misuse("--into cannot be combined with --exact or --dry-run");
         }
         TreePath given = TreePath.of(path);
         if (into != null) {
             copy(given);
-            return;
-        }
-        TreePath treePath = new TreePath(given.name(), dataDir.targetFor(given));
-        if (at != null) {
-            restore(treePath);
         } else {
-            printVersions(treePath);
+            restore(new TreePath(given.name(), dataDir.targetFor(given)));
         }
     }
 
@@ -191,31 +183,6 @@ public final class RestoreCommand extends PrintingCommand {
                     "%s: written, as of entry %d".formatted(copy.path(), copy.copied().index()));
         }
         copy.copied().requireWhole();
-    }
-
-    private void printVersions(TreePath treePath) throws IOException {
-        List<Change> changes =
-                NodeHistory.read(
-                        dataDir.withJournalOf(treePath),
-                        reading(),
-                        history -> {
-                            Subject subject =
-                                    history.subject(path, treePath.name(), OptionalLong.empty());
-                            return history.newestChanges(
-                                    ChangeQuery.of(subject, ChangeFilter.ALL), VERSIONS);
-                        });
-        if (changes.isEmpty()) {
-            throw new UserException(
-                    Printable.path(treePath.name())
-                            + ": no change is recorded for a file or guest with this name; to look up a user or storage, or to see gaps in the history, run 'jpmxcfs history NAME'");
-        }
-        HistoryOutput output =
-                new HistoryOutput(
-                        out, false, ChangeWords::atLeastOne, RemovedVersions.none(), List.of());
-        changes.forEach(output::add);
-        output.finish();
-        out.println(
-                "Give --at=CHANGE for the version after a change; 'jpmxcfs undo CHANGE' reverts a single change.");
     }
 
     private Planned plan(TreePath treePath, RestorationTarget target, HistoryReader history)
