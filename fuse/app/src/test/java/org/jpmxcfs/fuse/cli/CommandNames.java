@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The names of all commands, such as {@code journal dump}, in the order of the help. */
+/** The names of all commands, such as {@code journal tail}, in the order of the help. */
 final class CommandNames {
     private CommandNames() {}
 

@@ -468,9 +468,9 @@ class HistoryCommandTest {
     }
 
     @Test
-    void shouldMarkWhatWasRefusedInADump() {
+    void shouldMarkWhatWasRefusedInTheJournal() {
         // when
-        List<String> lines = run("journal", "dump", "--from=11").out().lines().toList();
+        List<String> lines = run("journal", "tail", "--from=11").out().lines().toList();
 
         // then
         assertTrue(lines.get(1).endsWith("delete    " + ON_B), lines::toString);

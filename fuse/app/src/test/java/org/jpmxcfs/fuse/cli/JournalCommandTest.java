@@ -42,9 +42,9 @@ class JournalCommandTest {
     }
 
     @Test
-    void shouldDumpEveryEntryUnderAHeading() {
+    void shouldPrintEveryEntryUnderAHeading() {
         // when
-        CommandRun run = journal("dump");
+        CommandRun run = journal("tail", "--from=1");
 
         // then
         List<String> lines = run.out().lines().toList();
@@ -58,9 +58,9 @@ class JournalCommandTest {
     }
 
     @Test
-    void shouldDumpJsonFromAnIndex() throws Exception {
+    void shouldPrintJsonFromAnIndex() throws Exception {
         // when
-        CommandRun run = journal("dump", "--from", "19", "--json");
+        CommandRun run = journal("tail", "--from", "19", "--json");
 
         // then
         List<String> lines = run.out().lines().toList();
@@ -83,7 +83,7 @@ class JournalCommandTest {
     @Test
     void shouldRefuseAnIndexThatTheJournalDoesNotHold() {
         // when
-        CommandRun run = journal("dump", "--from", "99");
+        CommandRun run = journal("tail", "--from", "99");
 
         // then
         assertEquals(

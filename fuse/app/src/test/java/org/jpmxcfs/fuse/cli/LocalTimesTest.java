@@ -75,7 +75,7 @@ class LocalTimesTest {
 
     @Test
     void shouldPrintTheLocalTime() {
-        String entries = output("journal", "dump");
+        String entries = output("journal", "tail", "--from=1");
 
         assertTrue(entries.contains(date + " " + minute + ":00."), entries);
         assertEquals(date + " " + minute + ":00", Facts.time(CREATED));

@@ -43,7 +43,7 @@ import picocli.CommandLine;
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ConsentIT {
     private static final String ONLY_READING =
-            "audit verify,blame,cluster status,db check,diff,drift,health,history,journal dump,"
+            "audit verify,blame,cluster status,db check,diff,drift,health,history,"
                     + "journal stat,journal tail,journal verify,node show,query,service status,"
                     + "show,status,stray list,watch,web token list";
 

@@ -79,7 +79,7 @@ class MistakesIT {
                         "show storage.cfg --at=99999",
                         "entry 99999",
                         "is outside the retained history"),
-                mistake("journal dump --from=99999", "entry 99999 is not in the journal", "--from"),
+                mistake("journal tail --from=99999", "entry 99999 is not in the journal", "--from"),
                 // What cannot be read.
                 wrongUse("log --priority=loud", "emerg, alert", "'loud'", "log --help"),
                 wrongUse(

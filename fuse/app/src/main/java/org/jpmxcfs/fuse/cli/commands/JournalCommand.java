@@ -57,30 +57,6 @@ public final class JournalCommand extends CommandGroup {
     private static final int FLUSH_EVERY_ENTRIES = 256;
 
     @Command(
-            name = "dump",
-            hidden = true,
-            description = {
-                "Print all entries, oldest first.",
-                "Another form of 'jpmxcfs journal tail --from=INDEX'."
-            },
-            footer = "  jpmxcfs journal dump --from 1000 --json")
-    void dump(
-            @Mixin NodeDirOption dataDir,
-            @Mixin JsonOption json,
-            @Option(
-                            names = "--from",
-                            paramLabel = "INDEX",
-                            description = "Begin with this entry (default: the oldest).")
-                    Long from)
-            throws IOException {
-        DataDirectory data = dataDir.withJournal();
-        try (StoredHistory stored = StoredHistory.open(data)) {
-            ReadOnlyJournal journal = stored.journal();
-            print(journal, data, from == null ? journal.firstIndex() : from, false, json);
-        }
-    }
-
-    @Command(
             name = "tail",
             description = "Print the newest entries, oldest first.",
             footer = {

@@ -104,7 +104,7 @@ class DivergenceIT {
     }
 
     private static long restartCount(Member member) {
-        return member.runOnData("journal", "dump")
+        return member.runOnData("journal", "tail", "--lines=" + Integer.MAX_VALUE)
                 .requireSuccess()
                 .out()
                 .lines()

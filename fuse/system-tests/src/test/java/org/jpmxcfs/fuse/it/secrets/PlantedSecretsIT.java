@@ -104,7 +104,6 @@ class PlantedSecretsIT {
             log                                                     => plainInLog
             log --with-private                                      => hushInLog1
             log 100                                                 => plainGuest2
-            journal dump                                            => plainGuest2
             journal tail -n 1000                                    => plainGuest2
             check                                                   => 999
             check --fix                                             => 999
