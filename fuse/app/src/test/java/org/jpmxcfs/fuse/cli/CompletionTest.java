@@ -56,7 +56,7 @@ class CompletionTest {
         "cluster switch-engine r, raft",
         "cluster switch-engine l, ''",
         "rep, replay",
-        "db ba, ''",
+        "db ba, backup",
         "mount --det, ''",
         "pack, ''"
     })

@@ -32,16 +32,6 @@ class GoldenHelpTest {
     }
 
     @Test
-    void shouldListEveryHiddenCommandInTheReference() throws IOException {
-        List<String> hidden = new ArrayList<>(CommandNames.all());
-        hidden.removeAll(CommandNames.shown());
-        String page = Files.readString(Path.of("../../docs/reference.md"));
-
-        assertTrue(hidden.contains("db backup"), hidden::toString);
-        hidden.forEach(command -> assertTrue(page.contains("`" + command), command));
-    }
-
-    @Test
     @Tag("slow")
     void shouldGiveEveryCommandAnExampleAndEveryResultAsJson() {
         List<String> commands = CommandNames.all();

@@ -71,11 +71,9 @@ public final class DbCommand extends CommandGroup {
 
     @Command(
             name = "backup",
-            hidden = true,
             description = {
-                "Write the whole tree to a file, with every change that was"
-                        + " acknowledged before it began.",
-                "Another form of 'jpmxcfs db export'; it fails if the journal is damaged."
+                "Like 'db export', but fail if the journal is damaged.",
+                "The file has every change that was acknowledged before the command began."
             },
             footer = "  jpmxcfs db backup /root/backup.db")
     void backup(

@@ -146,8 +146,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
 
     @Option(
             names = "--fast-export",
-            hidden = true,
-            description = "The commits of 'jpmxcfs pull', as a stream for 'git fast-import'.")
+            description = "Print the commits of 'jpmxcfs pull' as a stream for 'git fast-import'.")
     private boolean forGit;
 
     @Option(

@@ -76,6 +76,7 @@ public final class Converters {
                 : path;
     }
 
+    /** Stored settings, such as those in a backup, may call the Raft engine "netty". */
     private static Engine engine(String word, Engine[] engines) {
         return word.equals("netty") ? Engine.NETTY : constant(word, engines);
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 
 /** The mount of a running node, as the last parameter or as {@code --mount}. */
 public final class NodeMountOption {
-    @Parameters(paramLabel = "MOUNTPOINT", arity = "0..1", hidden = true)
+    @Parameters(paramLabel = "MOUNTPOINT", arity = "0..1", description = "The same as --mount.")
     private Path parameter; // null when it was not given
 
     @Mixin private TreeMountOption option;
