@@ -160,15 +160,6 @@ public record Manifest(
         return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(this);
     }
 
-    /** The oldest format that has these files, so that earlier versions read what they can. */
-    static int formatOf(List<StoredFile> files) {
-        boolean isNewer =
-                files.stream()
-                        .anyMatch(file ->
-                                file.part() == Part.MACHINE || file.name().startsWith(JOURNAL));
-        return isNewer ? FORMAT : 1;
-    }
-
     public ObjectNode toJson() {
         return JSON.valueToTree(this);
     }

@@ -268,7 +268,7 @@ public final class NodeFiles {
             List<ConfiguredCluster.Node> nodes =
                     cluster.map(ConfiguredCluster::nodes).orElse(List.of());
             return new Manifest(
-                    Manifest.formatOf(files),
+                    Manifest.FORMAT,
                     ProgramVersion.current(),
                     now.toString(),
                     hostName(nodeName),
