@@ -52,13 +52,9 @@ public final class PrivateDirectory implements AutoCloseable {
         Path parent = file.toAbsolutePath().getParent();
         PrivateDirectory made = new PrivateDirectory(parent, SHARED);
         long old = made.path.toFile().lastModified() - ABANDONED_MILLIS; // by the disk's clock
-        deleteAll(parent, other -> isShared(other.getName()) && other.lastModified() < old);
+        deleteAll(
+                parent, other -> other.getName().startsWith(SHARED) && other.lastModified() < old);
         return made;
-    }
-
-    /** Earlier versions write one hidden file in place of a directory. */
-    private static boolean isShared(String name) {
-        return name.startsWith(SHARED) || (name.startsWith(".") && name.endsWith(".jpmxcfs.part"));
     }
 
     private static void deleteAll(Path parent, Predicate<File> isAbandoned) throws IOException {

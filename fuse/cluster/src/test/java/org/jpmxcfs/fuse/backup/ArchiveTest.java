@@ -209,12 +209,11 @@ class ArchiveTest {
         Path own = Files.createDirectory(dir.resolve(".jpmxcfs-archive-4711"));
         Files.writeString(own.resolve("archive"), "x");
         Path present = Files.createDirectory(dir.resolve(".jpmxcfs-archive-4712"));
-        Path ofEarlierVersion = Files.writeString(dir.resolve(".a.cms.47.jpmxcfs.part"), "x");
         Path download = Files.writeString(dir.resolve(".film.mkv.part"), "x");
         Path directory = Files.createDirectory(dir.resolve(".site.part"));
         Files.writeString(directory.resolve("page"), "x");
         FileTime old = FileTime.from(Instant.now().minus(Duration.ofDays(2)));
-        for (Path file : List.of(own, ofEarlierVersion, download, directory)) {
+        for (Path file : List.of(own, download, directory)) {
             Files.setLastModifiedTime(file, old);
         }
 
@@ -223,7 +222,6 @@ class ArchiveTest {
 
         // then
         assertFalse(Files.exists(own));
-        assertFalse(Files.exists(ofEarlierVersion));
         assertTrue(Files.exists(present));
         assertTrue(Files.exists(download));
         assertTrue(Files.exists(directory.resolve("page")));
