@@ -34,9 +34,6 @@ public final class GitCheckout {
     /** The tree's commits, as far as the last pull has brought them. */
     static final String TREE = "refs/remotes/jpmxcfs/tree";
 
-    /** Where earlier versions noted what they had applied since the last pull. */
-    private static final String OLD_NOTE = "refs/jpmxcfs/common";
-
     private static final int ANCESTORS_MAX = 32;
     private static final long ALL = Long.MAX_VALUE;
 
@@ -57,8 +54,7 @@ public final class GitCheckout {
         recorded.forEach(apply -> tips.add(apply.commit()));
         graph = CommitGraph.read(git, tips);
         this.head = graph.find(head).orElseThrow();
-        applies = new ArrayList<>(recorded);
-        oldNote().ifPresent(note -> applies.add(0, note));
+        applies = recorded;
         bases = new MergeBases(git, graph, this.head, applies);
         ownKey =
                 git.text("symbolic-ref", "--quiet", "--short", "HEAD")
@@ -158,24 +154,6 @@ public final class GitCheckout {
 
     Optional<Commit> pulled() {
         return graph.pulledBy(head);
-    }
-
-    /** An earlier version's note, as an apply directly after the pull that it followed. */
-    private Optional<AppliedCommit> oldNote() throws IOException {
-        Optional<Commit> pulled = pulled();
-        if (pulled.isEmpty()
-                || !git.text("merge-base", OLD_NOTE, TREE).equals(pulled.map(Commit::id))) {
-            return Optional.empty();
-        }
-        String id = pulled.get().id();
-        Map<String, Blob> files = new TreeMap<>();
-        for (String path : git.paths("diff", "--name-only", "--no-renames", "-z", id, OLD_NOTE)) {
-            String name = OLD_NOTE + ":" + Names.toText(path);
-            String blob = git.text("rev-parse", "--verify", name).orElse("");
-            files.put(path, new Blob(blob, blob, true));
-        }
-        return Optional.of(
-                new AppliedCommit(MergeBases.numberOf(pulled) + 1, id, 0, List.of(), files));
     }
 
     /** The content of a file that the working directory and the tree had in common last. */

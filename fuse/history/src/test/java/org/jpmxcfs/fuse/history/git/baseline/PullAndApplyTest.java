@@ -356,22 +356,15 @@ class PullAndApplyTest {
         assertEquals(List.of("--only=sdn: neither the directory nor the tree has it"), clone.notes);
     }
 
-    /** That version committed secrets, and noted applies in a reference of its own. */
     @Test
-    void shouldGoOnInACheckoutOfTheLastVersion() throws IOException {
+    void shouldMaskSecretsThatAnEarlierPullHasCommitted() throws IOException {
         save(REALMS, "openid: a\n\tclient-key KeyA\n");
         clone.pullUnmasked(REALMS);
-        clone.commit(FILE, "xx\n");
-        save(FILE, "xx\n");
-        clone.git("update-ref", "refs/jpmxcfs/common", "HEAD");
-        clone.git("revert", "--no-edit", "HEAD");
-        assertEquals(Map.of(FILE, "directory"), clone.sides());
 
         assertEquals(NONE, clone.pull());
 
         assertEquals("openid: a\n\tclient-key **********\n", clone.read(REALMS));
-        assertEquals(Set.of(FILE), clone.apply());
-        assertEquals("de\n", inTree(FILE));
+        assertEquals(NONE, clone.apply());
     }
 
     @Test
