@@ -226,8 +226,7 @@ final class ViewUpdater implements AutoCloseable {
         replayTo(beforeWindow, seam);
         steps.read(entries, stored, this::apply, () -> false);
         // After a power failure, other entries may have the indexes of those that were lost.
-        // The fingerprint of an earlier release lacks the last field.
-        if (!fingerprint.equals(state.tree()) && !fingerprint.startsWith(state.tree() + " ")) {
+        if (!fingerprint.equals(state.tree())) {
             return false;
         }
         if (isWriting) {
