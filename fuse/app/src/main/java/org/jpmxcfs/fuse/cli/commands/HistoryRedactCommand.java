@@ -262,16 +262,14 @@ public final class HistoryRedactCommand extends PrintingCommand {
                         found.copies().stream().map(Names::toText).toList(),
                         found.holders().stream().map(Names::toText).toList(),
                         found.names().stream().map(Names::toText).toList());
-        List<String> repeatOn =
-                List.of(
-                        found.redaction().places().isEmpty()
-                                ? "each node that has a part of the history which this node lacks"
-                                : "each node whose history has a gap at the listed versions",
-                        "each node with an older jpmxcfs, after its upgrade");
+        String repeatOn =
+                found.redaction().places().isEmpty()
+                        ? "each node that has a part of the history which this node lacks"
+                        : "each node whose history has a gap at the listed versions";
         if (json.isWanted()) {
             ObjectNode facts = StatusJson.tree(answer);
             elsewhere.forEach(facts.putArray("notReached")::add);
-            repeatOn.forEach(facts.putArray("repeatOn")::add);
+            facts.putArray("repeatOn").add(repeatOn);
             out.println(facts);
             return;
         }
@@ -296,7 +294,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
                         ? "Other observers of this cluster do the same."
                         : "The other nodes do the same as soon as they are up.");
         out.println("Some nodes cannot find all of it by themselves. Repeat the command on:");
-        repeatOn.forEach(nodes -> out.println("  " + nodes));
+        out.println("  " + repeatOn);
         out.println("Change the password. These are out of reach, and may still have it:");
         elsewhere.forEach(place -> out.println("  " + place));
         if (!ofPmxcfs.isEmpty()) {
