@@ -10,7 +10,6 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.MalformedException;
-import org.jpmxcfs.log.util.WorkBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +42,6 @@ final class SegmentLookup implements EntryLookup {
 
     @Override
     public Entry entry(long index, RecordPosition position) throws JournalException {
-        WorkBudget.check();
         try {
             if (position != null
                     && entries.holds(index, position)

@@ -9,7 +9,6 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.MalformedException;
-import org.jpmxcfs.log.util.WorkBudget;
 
 /**
  * A cursor over the entries in the segments of a journal, which may grow meanwhile. It verifies
@@ -59,7 +58,6 @@ final class SegmentReader implements JournalReader {
 
     @Override
     public Entry next() throws JournalException {
-        WorkBudget.check();
         try {
             while (true) {
                 adopt(source.segments());

@@ -29,7 +29,6 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.BinarySearch;
-import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -246,7 +245,6 @@ public final class HistoryIndex {
 
     /** The part with all its changes if it is damaged, or omits some that are needed. */
     private IndexPart complete(IndexPart part, boolean isOmitted) {
-        WorkBudget.check();
         if (part.isIntact() && !isOmitted) {
             if (usedParts.add(part) && usedParts.size() > USED_PARTS_MAX) {
                 IndexPart oldest = usedParts.iterator().next();
@@ -358,7 +356,6 @@ public final class HistoryIndex {
         Map<String, Long> found = new HashMap<>();
         int at = firstUpTo(index);
         for (; at >= 0 && !left.isEmpty() && parts.get(at).isIntact(); at--) {
-            WorkBudget.check();
             IndexPart part = parts.get(at);
             for (String path : part.paths().toList()) {
                 if (left.remove(path)) {

@@ -13,7 +13,6 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.DaemonThreads;
-import org.jpmxcfs.log.util.WorkBudget;
 
 /**
  * Reads entries on a second thread, one batch ahead of the caller. Inflating and decoding entries
@@ -49,7 +48,6 @@ final class ReadAhead implements JournalReader {
     @Override
     public Entry next() throws JournalException {
         if (!batch.hasNext()) {
-            WorkBudget.check();
             try {
                 batch = nextBatch.join().iterator();
             } catch (CompletionException e) {

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
-import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.NodeType;
 import org.jpmxcfs.materializer.tree.RequestLedger;
@@ -114,7 +113,6 @@ final class StateFile {
         Attributes root = row();
         loader.root(root.version(), root.writer(), root.mtime());
         for (long left = PackedNumbers.get(in); left > 0; left--) {
-            WorkBudget.check();
             Attributes row = row();
             rows.put(row.inode(), row);
             loader.row(row);
@@ -133,7 +131,6 @@ final class StateFile {
         PackedNumbers.get(in); // the checksum
         row(); // the root
         for (long left = PackedNumbers.get(in); left > 0; left--) {
-            WorkBudget.check();
             row();
         }
         return lines().stream().sorted(Comparator.comparingLong(LogLine::uid)).toList();

@@ -15,7 +15,6 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.Plural;
-import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.OpenTransfer;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -101,7 +100,6 @@ public record TransferSummary(
     private static Map<String, Attributes> byPath(Tree tree) {
         Map<String, Attributes> nodes = new HashMap<>();
         for (Attributes node : tree.entries()) {
-            WorkBudget.check();
             nodes.put(tree.pathOf(node.inode()), node);
         }
         return nodes;
@@ -114,7 +112,6 @@ public record TransferSummary(
     private static Set<Long> rewritten(OpenTransfer transfer, Tree tree) {
         Set<Long> inodes = new HashSet<>();
         for (Transfer.Row row : transfer.rows().values()) {
-            WorkBudget.check();
             Attributes present = tree.get(row.inode());
             if (present != null
                     && !present.isDirectory()

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Names;
-import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.NodeType;
 import org.jpmxcfs.materializer.tree.RequestLedger;
@@ -58,7 +57,6 @@ final class StoreLoader {
                 connection,
                 query,
                 rows -> {
-                    WorkBudget.check();
                     StoredRow row = StoredRow.of(rows);
                     if (summed && sum.attributes(row) != RowSum.attributesOf(rows.getLong(9))) {
                         findings.add(Finding.damage(row.label() + " has a wrong checksum"));
