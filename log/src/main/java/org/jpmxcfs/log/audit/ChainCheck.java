@@ -71,31 +71,7 @@ public final class ChainCheck implements AutoCloseable {
             long knownIndex,
             Optional<Long> replacedIndex,
             Optional<String> fault,
-            List<Long> removedTextIndexes) {
-        /** A result without removed texts. */
-        public Result(
-                long firstIndex,
-                long lastIndex,
-                Optional<ChainBeginning> beginning,
-                Optional<ChainHead> head,
-                long newerCount,
-                long removedCount,
-                long knownIndex,
-                Optional<Long> replacedIndex,
-                Optional<String> fault) {
-            this(
-                    firstIndex,
-                    lastIndex,
-                    beginning,
-                    head,
-                    newerCount,
-                    removedCount,
-                    knownIndex,
-                    replacedIndex,
-                    fault,
-                    List.of());
-        }
-    }
+            List<Long> removedTextIndexes) {}
 
     private static final class Misfit extends Exception {
         private static final long serialVersionUID = 1L;
