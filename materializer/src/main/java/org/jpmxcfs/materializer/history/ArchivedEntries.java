@@ -84,19 +84,9 @@ public final class ArchivedEntries implements EntrySource {
     private final boolean isStartLost;
 
     /**
-     * Reads the range of an archive.
-     *
-     * @param records a snapshot of the archive's journal
-     * @param baseIndex the last entry of the state that the archive begins with
-     */
-    public ArchivedEntries(EntrySource records, JournalStat segments, long baseIndex)
-            throws JournalException {
-        this(records, segments, OptionalLong.of(baseIndex), Fallback.NONE);
-    }
-
-    /**
      * Reads the range of an archive that may be damaged.
      *
+     * @param records a snapshot of the archive's journal
      * @param base the last entry of the state that the archive begins with; empty if that state is
      *     unusable, in which case the archive begins with an empty tree and a gap
      */
