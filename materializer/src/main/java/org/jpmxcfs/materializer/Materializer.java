@@ -537,14 +537,8 @@ public final class Materializer implements AutoCloseable {
 
     /**
      * Enables repair: when another program touches the database, or the database fails, it is
-     * rebuilt from the base and the journal.
-     */
-    public void enableRepair(Path base, InstantSource clock) {
-        enableRepair(base, null, clock);
-    }
-
-    /**
-     * As above, from a checkpoint of the history's index, whose directory may be missing or null.
+     * rebuilt from the journal, and from the base or a checkpoint of the history's index. The
+     * directory of that index may be missing or null.
      */
     public void enableRepair(Path base, Path indexDirectory, InstantSource clock) {
         repair =
