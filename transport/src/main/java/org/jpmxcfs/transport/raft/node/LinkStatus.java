@@ -29,9 +29,5 @@ public record LinkStatus(
      * @param dropsLargePackets whether the network was last found to have a smaller MTU than the
      *     interfaces
      */
-    public record Path(LinkAddress address, boolean isUp, String fault, boolean dropsLargePackets) {
-        public Path(LinkAddress address, boolean isUp, String fault) {
-            this(address, isUp, fault, false);
-        }
-    }
+    public record Path(LinkAddress address, boolean isUp, String fault, boolean dropsLargePackets) {}
 }
