@@ -87,10 +87,6 @@ public final class PastMoment {
         return moment.stream().mapToLong(PastMoment::index).findFirst();
     }
 
-    public boolean isInGap() {
-        return gap.isPresent();
-    }
-
     /** Why a file or directory may have been different at this moment; empty if it was not. */
     public List<String> warnings(String path) {
         return warnings(path, any -> true);

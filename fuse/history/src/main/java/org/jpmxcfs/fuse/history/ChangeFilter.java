@@ -67,11 +67,6 @@ public record ChangeFilter(
         return new ChangeFilter(since, until, by, files);
     }
 
-    /** Whether only the files are limited. */
-    public boolean isEmpty() {
-        return since.isEmpty() && until.isEmpty() && by.isEmpty();
-    }
-
     public boolean matches(PathChange change) {
         return !isTooOld(change)
                 && until.map(moment -> moment.includes(change)).orElse(true)

@@ -29,5 +29,6 @@ public record LinkStatus(
      * @param dropsLargePackets whether the network was last found to have a smaller MTU than the
      *     interfaces
      */
-    public record Path(LinkAddress address, boolean isUp, String fault, boolean dropsLargePackets) {}
+    public record Path(
+            LinkAddress address, boolean isUp, String fault, boolean dropsLargePackets) {}
 }

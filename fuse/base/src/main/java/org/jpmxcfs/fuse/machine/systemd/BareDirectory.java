@@ -19,10 +19,6 @@ public final class BareDirectory {
         directory = root.resolve("etc/pve");
     }
 
-    public Path path() {
-        return directory;
-    }
-
     /**
      * Creates the directory if it is missing, and makes it immutable. Returns false if the file
      * system cannot do that, if a start has to move files away, or if something is mounted.

@@ -44,13 +44,8 @@ public final class EditSearch {
 
     /**
      * The newest changes that match, oldest first: as many as are wanted, or all if there are
-     * fewer.
+     * fewer. A change must also meet the condition {@code isWanted}.
      */
-    public List<PathChange> newest(long before, int count, ChangeFilter filter) throws IOException {
-        return newest(before, count, filter, change -> true);
-    }
-
-    /** The same, of changes that also meet another condition. */
     public List<PathChange> newest(
             long before, int count, ChangeFilter filter, Predicate<PathChange> isWanted)
             throws IOException {
