@@ -29,22 +29,13 @@ public final class LogOutbox implements AutoCloseable {
     private static final long CLOSE_MILLIS = 3_000;
 
     private final Sequencer sequencer;
-    private final Optional<LogLosses> losses;
+    private final LogLosses losses;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final ExecutorService writer = DaemonThreads.pool("cluster-log", 1, CAPACITY);
     private long lastNumber; // of the messages that were queued; guarded by this
 
-    /** An outbox that reports a lost message only in the daemon's log. */
-    public LogOutbox(Sequencer sequencer) {
-        this(sequencer, Optional.empty());
-    }
-
     /** An outbox that writes a gap in the place of lost messages. */
     public LogOutbox(Sequencer sequencer, LogLosses losses) {
-        this(sequencer, Optional.of(losses));
-    }
-
-    private LogOutbox(Sequencer sequencer, Optional<LogLosses> losses) {
         this.sequencer = sequencer;
         this.losses = losses;
     }
@@ -74,7 +65,7 @@ public final class LogOutbox implements AutoCloseable {
             try {
                 written = writer.submit(() -> write(number, message, by));
             } catch (RejectedExecutionException fullOrClosed) {
-                losses.ifPresent(known -> known.dropped(number - 1, message));
+                losses.dropped(number - 1, message);
                 return false;
             }
             lastNumber = number;
@@ -89,7 +80,7 @@ public final class LogOutbox implements AutoCloseable {
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
         }
-        losses.ifPresent(known -> known.answered(number, message));
+        losses.answered(number, message);
         return true;
     }
 
@@ -98,25 +89,25 @@ public final class LogOutbox implements AutoCloseable {
     public void close() {
         closing.countDown();
         DaemonThreads.drain(writer, CLOSE_MILLIS);
-        losses.ifPresent(LogLosses::close);
+        losses.close();
     }
 
     private void write(long number, LogMessage message, Author by) {
         writeDueGap();
         boolean isWritten = submitUntilQuorate(message, by);
         synchronized (this) { // a drop behind this message is noted first
-            losses.ifPresent(known -> known.ended(number, message, isWritten));
+            losses.ended(number, message, isWritten);
         }
         writeDueGap();
     }
 
     private void writeDueGap() {
-        Optional<LogMessage> gap = losses.flatMap(LogLosses::dueGap);
+        Optional<LogMessage> gap = losses.dueGap();
         // After the close, the next process writes it.
         if (gap.isPresent()
                 && closing.getCount() > 0
                 && submitUntilQuorate(gap.get(), Author.UNKNOWN)) {
-            losses.orElseThrow().gapWritten();
+            losses.gapWritten();
         }
     }
 

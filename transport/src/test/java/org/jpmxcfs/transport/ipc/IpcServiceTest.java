@@ -20,7 +20,7 @@ class IpcServiceTest {
     private static final Client READER = new Client(0, 4712, Access.READ_ONLY);
 
     private final RecordingSequencer sequencer = new RecordingSequencer();
-    private final LogOutbox outbox = new LogOutbox(sequencer);
+    private final LogOutbox outbox = Outboxes.withoutGaps(sequencer);
     private final MapView view = new MapView();
     private final StatusEntries status = new StatusEntries("n1", () -> 1000);
     private final IpcService service = new IpcService("n1", view, status, outbox, Authors.NONE);

@@ -30,7 +30,7 @@ public final class IpcTarget implements FuzzTarget {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final RecordingSequencer sequencer = new RecordingSequencer();
-    private final LogOutbox outbox = new LogOutbox(sequencer);
+    private final LogOutbox outbox = Outboxes.withoutGaps(sequencer);
     private final MapView view =
             new MapView()
                     .withGuest(100, "#a\nname: db\nlock: backup\nname:\n\n[old]\nname: x\n")

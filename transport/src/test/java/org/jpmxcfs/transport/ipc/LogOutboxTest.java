@@ -17,7 +17,7 @@ class LogOutboxTest {
     @Test
     void shouldSubmitInOrderBeforeItCloses() {
         // when
-        try (LogOutbox outbox = new LogOutbox(sequencer)) {
+        try (LogOutbox outbox = Outboxes.withoutGaps(sequencer)) {
             assertTrue(outbox.offer(message("a"), Author.UNKNOWN, 0));
             assertTrue(outbox.offer(message("b"), Author.UNKNOWN, 0));
         }
@@ -27,7 +27,7 @@ class LogOutboxTest {
 
     @Test
     void shouldHaveSubmittedWhenPatienceIsLongEnough() {
-        try (LogOutbox outbox = new LogOutbox(sequencer)) {
+        try (LogOutbox outbox = Outboxes.withoutGaps(sequencer)) {
             // when
             outbox.offer(message("a"), Author.UNKNOWN, 60_000);
             // then
@@ -39,7 +39,7 @@ class LogOutboxTest {
     void shouldKeepMessagesWhenQuorumIsLostAndFull() {
         // given
         sequencer.setQuorate(false);
-        try (LogOutbox outbox = new LogOutbox(sequencer)) {
+        try (LogOutbox outbox = Outboxes.withoutGaps(sequencer)) {
             // when
             int taken = 0;
             while (outbox.offer(message("m" + taken), Author.UNKNOWN, 10_000)) {
@@ -63,7 +63,7 @@ class LogOutboxTest {
     @Test
     void shouldTakeNothingWhenClosed() {
         // given
-        LogOutbox outbox = new LogOutbox(sequencer);
+        LogOutbox outbox = Outboxes.withoutGaps(sequencer);
         // when
         outbox.close();
         // then

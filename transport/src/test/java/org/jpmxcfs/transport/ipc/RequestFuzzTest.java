@@ -25,7 +25,7 @@ class RequestFuzzTest {
     private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
 
-    private final LogOutbox outbox = new LogOutbox(new RecordingSequencer());
+    private final LogOutbox outbox = Outboxes.withoutGaps(new RecordingSequencer());
     private final IpcService service =
             new IpcService(
                     "n1",

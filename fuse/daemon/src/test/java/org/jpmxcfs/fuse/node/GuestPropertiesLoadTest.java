@@ -22,6 +22,7 @@ import org.jpmxcfs.transport.ipc.IpcResponse;
 import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.Messages;
+import org.jpmxcfs.transport.ipc.Outboxes;
 import org.jpmxcfs.transport.ipc.RecordingSequencer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ class GuestPropertiesLoadTest {
     void shouldReadAPropertyOfAllGuestsInAFewPassesOverTheirBytes() throws Exception {
         // given
         makeGuests();
-        try (LogOutbox outbox = new LogOutbox(new RecordingSequencer())) {
+        try (LogOutbox outbox = Outboxes.withoutGaps(new RecordingSequencer())) {
             IpcService service =
                     new IpcService(
                             "node1",

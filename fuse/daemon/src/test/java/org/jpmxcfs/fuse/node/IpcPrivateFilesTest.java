@@ -19,6 +19,7 @@ import org.jpmxcfs.transport.ipc.Client;
 import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.Messages;
+import org.jpmxcfs.transport.ipc.Outboxes;
 import org.jpmxcfs.transport.ipc.RecordingSequencer;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,7 @@ class IpcPrivateFilesTest {
         Client reader = new Client(33, 1, Client.Access.READ_ONLY);
         String tooLong = "x/".repeat(Limits.PATH_BYTES_MAX);
 
-        try (LogOutbox outbox = new LogOutbox(new RecordingSequencer())) {
+        try (LogOutbox outbox = Outboxes.withoutGaps(new RecordingSequencer())) {
             IpcService service =
                     new IpcService(
                             "node1",

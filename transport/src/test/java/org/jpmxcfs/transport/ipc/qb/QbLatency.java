@@ -8,6 +8,7 @@ import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.MapView;
 import org.jpmxcfs.transport.ipc.Messages;
+import org.jpmxcfs.transport.ipc.Outboxes;
 import org.jpmxcfs.transport.ipc.RecordingSequencer;
 
 /**
@@ -25,7 +26,7 @@ public final class QbLatency {
     public static void main(String[] arguments) throws IOException {
         String name = "jpmxcfs-latency-" + ProcessHandle.current().pid();
         MapView view = new MapView().with("f", new byte[512]).with("m", new byte[1_000_000]);
-        try (LogOutbox outbox = new LogOutbox(new RecordingSequencer())) {
+        try (LogOutbox outbox = Outboxes.withoutGaps(new RecordingSequencer())) {
             IpcService service =
                     new IpcService(
                             "n1", view, new StatusEntries("n1", () -> 0), outbox, Authors.NONE);

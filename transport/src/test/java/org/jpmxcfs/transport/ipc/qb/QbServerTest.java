@@ -43,6 +43,7 @@ import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.MapView;
 import org.jpmxcfs.transport.ipc.Messages;
+import org.jpmxcfs.transport.ipc.Outboxes;
 import org.jpmxcfs.transport.ipc.RecordingSequencer;
 import org.jpmxcfs.transport.libc.LibC;
 import org.junit.jupiter.api.AfterEach;
@@ -64,7 +65,7 @@ class QbServerTest {
 
     private final String name = "jpmxcfs-test-" + ProcessHandle.current().pid();
     private final RecordingSequencer sequencer = new RecordingSequencer();
-    private final LogOutbox outbox = new LogOutbox(sequencer);
+    private final LogOutbox outbox = Outboxes.withoutGaps(sequencer);
     private final MapView view = new MapView();
     private final StatusEntries status = new StatusEntries("n1", () -> 1000);
     private final IpcService service = new IpcService("n1", view, status, outbox, Authors.NONE);
