@@ -11,8 +11,8 @@ import org.jpmxcfs.log.model.SnapshotMetadata;
  */
 public interface Source {
     /**
-     * Whether the thread that owns the replica waits for the writes of each step, in {@link
-     * Step#carryOut}; otherwise {@link Input.Stored} follows. Always the same.
+     * Whether the thread that owns the replica waits for the writes of each step; otherwise {@link
+     * Input.Stored} follows. Always the same.
      */
     default boolean isStoredAtOnce() {
         return true;

@@ -15,8 +15,8 @@ import org.jpmxcfs.transport.raft.wire.Message;
  * <p>The owner of the replica calls {@link #proceed} at once. If the step {@link #hasWrites}, it
  * also queues them for the disk: {@link #write} there, then {@link Input.Stored} and {@link
  * #written} on its own thread. The replica promises nothing that depends on a write before that
- * input. An owner that {@linkplain Source#isStoredAtOnce waits for its disk} calls {@link
- * #carryOut} instead.
+ * input. An owner that {@linkplain Source#isStoredAtOnce waits for its disk} calls {@link #write},
+ * {@link #written} and {@link #proceed} in this order.
  */
 public final class Step {
     final long nowNanos;
@@ -79,15 +79,8 @@ public final class Step {
         default void recordRollback() throws E {}
     }
 
-    /**
-     * The node around a replica.
-     *
-     * @param <E> what {@link #stored} throws; nothing follows then
-     */
-    public interface World<E extends Exception> {
-        /** Everything of this step is stored, and nothing has been sent or delivered yet. */
-        default void stored() throws E {}
-
+    /** The node around a replica. */
+    public interface World {
         /**
          * Syncs everything that is stored, and then reports the ticket by {@link Input.Persisted}.
          */
@@ -120,16 +113,8 @@ public final class Step {
         this.nowNanos = nowNanos;
     }
 
-    /** Carries the effects out. Nothing is sent or delivered before what it promises is stored. */
-    public <E extends Exception> void carryOut(Storage<E> storage, World<E> world) throws E {
-        write(storage);
-        world.stored();
-        written(world);
-        proceed(storage, world);
-    }
-
     /** Carries out the effects that do not wait for the disk. */
-    public <E extends Exception> void proceed(Storage<E> storage, World<E> world) throws E {
+    public <E extends Exception> void proceed(Storage<E> storage, World world) throws E {
         if (storedTicket.isPresent()) {
             world.persist(storedTicket.getAsLong());
         }
@@ -186,7 +171,7 @@ public final class Step {
     }
 
     /** Begins the work that needs the finished writes. */
-    public void written(World<?> world) {
+    public void written(World world) {
         if (ticket != 0) {
             world.persist(ticket);
         }

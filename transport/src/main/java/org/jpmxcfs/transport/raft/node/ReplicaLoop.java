@@ -479,7 +479,7 @@ final class ReplicaLoop {
 
     // --- effects --------------------------------------------------------------------------------
 
-    private final class Effects implements Step.World<IOException> {
+    private final class Effects implements Step.World {
         @Override
         public void persist(long ticket) {
             Replica asking = replica;

@@ -28,8 +28,7 @@ import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 /** The first of its members, with a disk in memory. A test plays the other nodes and the clock. */
-final class DrivenReplica
-        implements Source, Step.Storage<RuntimeException>, Step.World<RuntimeException> {
+final class DrivenReplica implements Source, Step.Storage<RuntimeException>, Step.World {
     static final long SELF_INCARNATION = 11;
     static final long PEER_INCARNATION = 42;
 
@@ -262,7 +261,12 @@ final class DrivenReplica
     private void step(Input input) {
         Step step = replica.step(input, now);
         if (isStoredAtOnce) {
-            step.carryOut(this, this);
+            step.write(this);
+            if (failsToStore) {
+                throw new IllegalStateException("the disk has failed");
+            }
+            step.written(this);
+            step.proceed(this, this);
             return;
         }
         if (step.hasWrites()) {
@@ -387,13 +391,6 @@ final class DrivenReplica
     @Override
     public void recordRollback() {
         effects.add("rollback");
-    }
-
-    @Override
-    public void stored() {
-        if (failsToStore) {
-            throw new IllegalStateException("the disk has failed");
-        }
     }
 
     @Override

@@ -37,8 +37,7 @@ import org.jpmxcfs.transport.raft.wire.Message;
 import org.jpmxcfs.transport.seeds.Violation;
 
 /** A node around the real replica: carries out its effects on a simulated disk and network. */
-final class SimulatedNode
-        implements Source, Arbiter, Step.Storage<RuntimeException>, Step.World<RuntimeException> {
+final class SimulatedNode implements Source, Arbiter, Step.Storage<RuntimeException>, Step.World {
     private static final long MILLIS = 1_000_000;
 
     /** The others close their connections to a node that does not answer for so long. */
