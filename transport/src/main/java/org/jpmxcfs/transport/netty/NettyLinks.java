@@ -3,7 +3,6 @@ package org.jpmxcfs.transport.netty;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -22,7 +21,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.LinkAddress;
@@ -181,14 +179,10 @@ public final class NettyLinks implements Links, AutoCloseable {
     }
 
     /**
-     * Listens on these addresses and no others, unless it began on all. One that the machine does
-     * not have is used as soon as it has it. Any thread.
+     * Listens on these IP addresses or host names and no others, unless it began on all. One that
+     * the machine does not have is used as soon as it has it. Any thread. It follows a name's
+     * address.
      */
-    public void listenOn(Set<InetAddress> own) {
-        listenOnHosts(own.stream().map(InetAddress::getHostAddress).collect(Collectors.toSet()));
-    }
-
-    /** As {@link #listenOn}, for IP addresses and host names. It follows a name's address. */
     public void listenOnHosts(Set<String> own) {
         runOnLoop(() -> sockets.listenOn(own));
     }

@@ -28,7 +28,6 @@ public final class CmsWriter {
     private static final int CHUNK_BYTES = 1 << 16;
     private static final int SALT_BYTES = 16;
     private static final int PASSPHRASE_ROUNDS = 600_000; // of PBKDF2 with SHA-256, see OWASP
-    private static final byte[] KEY_NAME = {0};
 
     private final CMSAuthEnvelopedDataStreamGenerator generator =
             new CMSAuthEnvelopedDataStreamGenerator();
@@ -65,10 +64,6 @@ public final class CmsWriter {
                 .setPRF(PasswordRecipient.PRF.HMacSHA256)
                 .setSaltAndIterationCount(salt, PASSPHRASE_ROUNDS);
         generator.addRecipientInfoGenerator(recipient);
-    }
-
-    public void addKey(SecretKey key) {
-        addKey(key, KEY_NAME);
     }
 
     /** Adds a key with a name, which {@link CmsReader#keyName} reads without any key. */

@@ -69,17 +69,9 @@ public final class RrdArchive implements AutoCloseable {
     private long loadAtNanos = System.nanoTime(); // by the archive's thread
 
     /**
-     * Opens an archive of Proxmox VE 9 or later.
-     *
-     * @param daemon socket of rrdcached, which need not run
-     */
-    public RrdArchive(Path directory, Path daemon, Clock clock) {
-        this(directory, daemon, clock, () -> false);
-    }
-
-    /**
      * Opens an archive of any release.
      *
+     * @param daemon socket of rrdcached, which need not run
      * @param isRelease8 whether Proxmox VE 8 reads the archive; asked for each sample
      */
     public RrdArchive(Path directory, Path daemon, Clock clock, BooleanSupplier isRelease8) {

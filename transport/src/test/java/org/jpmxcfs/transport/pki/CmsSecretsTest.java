@@ -40,7 +40,7 @@ class CmsSecretsTest {
 
     private static AlgorithmIdentifier cipherOfNewMessage() throws IOException {
         CmsWriter writer = new CmsWriter(new SecureRandom());
-        writer.addKey(KEY);
+        writer.addKey(KEY, new byte[] {0});
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         writer.open(message).close();
         return AuthEnvelopedData.getInstance(

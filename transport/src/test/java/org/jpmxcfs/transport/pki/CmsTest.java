@@ -54,7 +54,7 @@ class CmsTest {
         CmsWriter writer = new CmsWriter(new SecureRandom());
         writer.addCertificate(Pem.certificate("test", Files.readString(certificate)));
         writer.addPassphrase(PASSPHRASE);
-        writer.addKey(KEY);
+        writer.addKey(KEY, new byte[] {0});
         message = encrypt(writer);
     }
 

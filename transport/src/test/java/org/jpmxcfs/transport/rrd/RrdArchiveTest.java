@@ -210,7 +210,7 @@ class RrdArchiveTest {
     }
 
     private RrdArchive archive(Clock clock) {
-        return new RrdArchive(directory, directory.resolve("s"), clock);
+        return new RrdArchive(directory, directory.resolve("s"), clock, () -> false);
     }
 
     private static void sample(RrdArchive archive, long time) {

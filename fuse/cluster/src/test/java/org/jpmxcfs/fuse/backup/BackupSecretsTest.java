@@ -85,7 +85,7 @@ class BackupSecretsTest {
         Optional<CmsReader> key = Optional.of(CmsReader.withKey(writer.ownKey()));
         byte[] tiger = Names.toBytes("tiger");
         ByteArrayOutputStream message = new ByteArrayOutputStream();
-        writer.encryption().addKey(writer.ownKey());
+        writer.encryption().addKey(writer.ownKey(), new byte[] {0});
         try (OutputStream encrypted = writer.encryption().open(message)) {
             encrypted.write(plain(manifest().toBytes(), tiger, tiger));
             encrypted.write(HexFormat.of().parseHex(afterGzip));
