@@ -43,9 +43,9 @@ import org.jpmxcfs.materializer.sqlite.StoredLog;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.LockTable;
-import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeListener;
+import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -487,6 +487,6 @@ class InstallTest {
     }
 
     private static String digest(Tree tree) {
-        return HexFormat.of().formatHex(StateCut.digestOf(tree));
+        return HexFormat.of().formatHex(WholeDigest.of(tree));
     }
 }

@@ -10,7 +10,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
-import org.jpmxcfs.materializer.tree.StateCut;
+import org.jpmxcfs.materializer.tree.WholeDigest;
 
 /** A materializer on a database file, driven as a sequencer drives it. */
 final class Workbench implements AutoCloseable {
@@ -69,7 +69,7 @@ final class Workbench implements AutoCloseable {
     }
 
     String digest() {
-        return HexFormat.of().formatHex(StateCut.digestOf(materializer.tree()));
+        return HexFormat.of().formatHex(WholeDigest.of(materializer.tree()));
     }
 
     @Override

@@ -58,11 +58,6 @@ public record LateAuthor(
         this(firstIndex, lastIndex, origin, by, Source.ACCESS_LOG);
     }
 
-    /** The line that names the user of a worker on this node. */
-    public static LogMessage message(long firstIndex, long lastIndex, String node, Author by) {
-        return new LateAuthor(firstIndex, lastIndex, 0, by).message(node);
-    }
-
     public static boolean isAddress(String text) {
         return text.matches(ADDRESS);
     }

@@ -185,12 +185,7 @@ public final class Timeline implements AutoCloseable {
         }
     }
 
-    /** Index of the last entry at a time, also if clocks of some nodes were wrong. */
-    public long indexAt(long timeMillis) throws IOException {
-        return entryAt(timeMillis).index();
-    }
-
-    /** As {@link #indexAt}, and tells whether the clocks leave a doubt. */
+    /** The last entry at a time, also if clocks of some nodes were wrong. */
     public EntryAtTime entryAt(long timeMillis) throws IOException {
         long nowMillis = System.currentTimeMillis();
         long future = nowMillis + TimeUnit.DAYS.toMillis(1); // by any good clock

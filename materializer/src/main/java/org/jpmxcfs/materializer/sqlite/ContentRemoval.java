@@ -22,13 +22,9 @@ public final class ContentRemoval {
 
     /**
      * Replaces the contents of these versions of files by {@link RemovedContent}. The base, which
-     * may be missing, is replaced in one step, and only if it has one of them.
+     * may be missing, is replaced in one step, and only if it has one of them, or if {@code edit}
+     * changes a line of its cluster log.
      */
-    public static boolean run(Path base, Map<Long, Set<Long>> versions) throws StoreException {
-        return run(base, versions, UnaryOperator.identity());
-    }
-
-    /** The same, and edits the lines of its cluster log. */
     public static boolean run(Path base, Map<Long, Set<Long>> versions, UnaryOperator<LogLine> edit)
             throws StoreException {
         if (!base.toFile().exists()) {

@@ -31,9 +31,4 @@ public record Changes(
             return content == null;
         }
     }
-
-    /** Whether at most the applied index and the checksum changed. */
-    public boolean isEmpty() {
-        return rows.isEmpty() && deleted.isEmpty() && logLines.isEmpty() && ledger.isEmpty();
-    }
 }

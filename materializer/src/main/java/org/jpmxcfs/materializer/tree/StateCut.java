@@ -38,13 +38,6 @@ public final class StateCut implements AutoCloseable {
                         .toArray(Node[]::new);
     }
 
-    /** The digest of a tree that does not change meanwhile; see {@link #digest()}. */
-    public static byte[] digestOf(Tree tree) {
-        try (StateCut cut = new StateCut(tree, tree.contents().source(), () -> {})) {
-            return cut.digest();
-        }
-    }
-
     public long index() {
         return index;
     }

@@ -42,10 +42,10 @@ import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.LockTable;
-import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeDifference;
 import org.jpmxcfs.materializer.tree.TreeLoader;
+import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -1096,8 +1096,8 @@ class HistoryIndexTest {
                 Replayer walk = indexed.at(index, ProgressListener.NONE)) {
             assertEquals(expected.tree().checksum(), walk.tree().checksum());
             assertArrayEquals(
-                    StateCut.digestOf(expected.tree()),
-                    StateCut.digestOf(walk.tree()),
+                    WholeDigest.of(expected.tree()),
+                    WholeDigest.of(walk.tree()),
                     () -> "entry " + index + ", seed " + seed);
         }
     }
@@ -1105,10 +1105,10 @@ class HistoryIndexTest {
     private static void assertSameMoment(Timeline plain, Timeline indexed, long timeMillis)
             throws IOException {
         try {
-            long expected = plain.indexAt(timeMillis);
-            assertEquals(expected, indexed.indexAt(timeMillis));
+            long expected = plain.entryAt(timeMillis).index();
+            assertEquals(expected, indexed.entryAt(timeMillis).index());
         } catch (UserException tooOld) {
-            assertThrows(UserException.class, () -> indexed.indexAt(timeMillis));
+            assertThrows(UserException.class, () -> indexed.entryAt(timeMillis).index());
         }
     }
 

@@ -30,8 +30,8 @@ import org.jpmxcfs.materializer.MaterializerConfig;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.tree.RandomMutations;
-import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,10 +68,10 @@ class TimelineTest {
 
         try (Timeline past = story.past()) {
             // when, then
-            assertEquals(2, past.indexAt(1_002_000));
-            assertEquals(2, past.indexAt(1_002_999));
-            assertEquals(3, past.indexAt(Long.MAX_VALUE));
-            assertThrows(UserException.class, () -> past.indexAt(1_000_999));
+            assertEquals(2, past.entryAt(1_002_000).index());
+            assertEquals(2, past.entryAt(1_002_999).index());
+            assertEquals(3, past.entryAt(Long.MAX_VALUE).index());
+            assertThrows(UserException.class, () -> past.entryAt(1_000_999).index());
         }
     }
 
@@ -83,9 +83,9 @@ class TimelineTest {
 
         try (Timeline past = story.past()) {
             // when, then
-            assertEquals(2, past.indexAt(1_003_000));
-            assertEquals(4, past.indexAt(1_004_000));
-            assertEquals(4, past.indexAt(Long.MAX_VALUE));
+            assertEquals(2, past.entryAt(1_003_000).index());
+            assertEquals(4, past.entryAt(1_004_000).index());
+            assertEquals(4, past.entryAt(Long.MAX_VALUE).index());
         }
     }
 
@@ -97,9 +97,9 @@ class TimelineTest {
 
         try (Timeline past = story.past()) {
             // when, then
-            assertEquals(2, past.indexAt(1_002_000));
-            assertEquals(4, past.indexAt(1_004_999));
-            assertEquals(7, past.indexAt(1_007_000));
+            assertEquals(2, past.entryAt(1_002_000).index());
+            assertEquals(4, past.entryAt(1_004_999).index());
+            assertEquals(7, past.entryAt(1_007_000).index());
         }
     }
 
@@ -292,7 +292,7 @@ class TimelineTest {
     }
 
     private static String digest(Tree tree) {
-        return HexFormat.of().formatHex(StateCut.digestOf(tree));
+        return HexFormat.of().formatHex(WholeDigest.of(tree));
     }
 
     private static String text(Tree tree, String path) {

@@ -36,7 +36,7 @@ class DrainTest {
         assertEquals(t.tree.appliedIndex(), changes.appliedIndex());
         assertEquals(t.tree.checksum(), changes.checksum());
         assertEquals(t.tree.version(), changes.root().version());
-        assertTrue(t.tree.drainChanges().isEmpty());
+        assertTrue(isEmpty(t.tree.drainChanges()));
     }
 
     @Test
@@ -52,7 +52,7 @@ class DrainTest {
         Changes changes = t.flush();
 
         // then
-        assertTrue(changes.isEmpty());
+        assertTrue(isEmpty(changes));
         assertEquals(5, changes.root().version() - 1);
     }
 
@@ -72,7 +72,7 @@ class DrainTest {
         // then
         assertEquals(2, changes.rows().size());
         assertTrue(changes.rows().stream().allMatch(Changes.Row::isContentUnchanged));
-        assertArrayEquals(StateCut.digestOf(t.tree), StateCut.digestOf(t.store.load(0)));
+        assertArrayEquals(WholeDigest.of(t.tree), WholeDigest.of(t.store.load(0)));
     }
 
     @Test
@@ -296,7 +296,7 @@ class DrainTest {
         // then
         assertEquals(0, cold.store.reads());
         assertEquals("", cold.read("f"));
-        assertFalse(cold.flush().isEmpty());
+        assertFalse(isEmpty(cold.flush()));
     }
 
     @Test
@@ -348,5 +348,13 @@ class DrainTest {
 
         // then
         assertEquals("whole", t.read("f"));
+    }
+
+    /** Whether at most the applied index and the checksum changed. */
+    private static boolean isEmpty(Changes changes) {
+        return changes.rows().isEmpty()
+                && changes.deleted().isEmpty()
+                && changes.logLines().isEmpty()
+                && changes.ledger().isEmpty();
     }
 }

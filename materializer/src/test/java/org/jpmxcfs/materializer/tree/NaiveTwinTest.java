@@ -63,7 +63,7 @@ class NaiveTwinTest {
     }
 
     private static void assertSame(NaiveTree naive, Tree tree, String message) {
-        assertArrayEquals(naive.digest(), StateCut.digestOf(tree), message);
+        assertArrayEquals(naive.digest(), WholeDigest.of(tree), message);
         assertEquals(naive.items.size() + 1, tree.nodeCount(), message);
         long bytes = 0;
         Map<String, Integer> children = new HashMap<>();

@@ -30,7 +30,7 @@ class RequestLedgerTest {
         Outcome created = t.apply(7, CREATE);
         Outcome written = t.apply(8, APPEND);
         t.delete("f");
-        byte[] before = StateCut.digestOf(t.tree);
+        byte[] before = WholeDigest.of(t.tree);
 
         // when
         Outcome createdAgain = t.apply(7, CREATE);
@@ -40,7 +40,7 @@ class RequestLedgerTest {
         assertEquals(created, createdAgain);
         assertEquals(written, writtenAgain);
         assertEquals(1, writtenAgain.count());
-        assertArrayEquals(before, StateCut.digestOf(t.tree));
+        assertArrayEquals(before, WholeDigest.of(t.tree));
     }
 
     @Test

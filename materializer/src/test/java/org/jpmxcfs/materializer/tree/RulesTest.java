@@ -91,7 +91,7 @@ class RulesTest {
     @MethodSource("refusals")
     void shouldChangeNothingWhenRefusing(Mutation mutation, Refusal expected) {
         // given
-        byte[] before = StateCut.digestOf(t.tree);
+        byte[] before = WholeDigest.of(t.tree);
         long bytes = t.tree.totalBytes();
 
         // when
@@ -99,7 +99,7 @@ class RulesTest {
 
         // then
         assertEquals(Outcome.refused(expected), outcome);
-        assertArrayEquals(before, StateCut.digestOf(t.tree));
+        assertArrayEquals(before, WholeDigest.of(t.tree));
         assertEquals(bytes, t.tree.totalBytes());
     }
 

@@ -272,8 +272,7 @@ class TransferTest {
             String message = "seed " + seed + " round " + round;
             byte[] expected = TreeDigest.of(theirs.tree);
             assertArrayEquals(expected, TreeDigest.of(ours.tree), message);
-            assertArrayEquals(
-                    StateCut.digestOf(theirs.tree), StateCut.digestOf(ours.tree), message);
+            assertArrayEquals(WholeDigest.of(theirs.tree), WholeDigest.of(ours.tree), message);
             assertTrue(TreeDifference.of(ours.tree, theirs.tree).isEmpty());
             assertEquals(guests(theirs), guests(ours), message);
             ours.flush();
@@ -284,11 +283,10 @@ class TransferTest {
             grow(theirs, new Random(round), 200, new Random(round));
 
             // then
-            assertArrayEquals(
-                    StateCut.digestOf(theirs.tree), StateCut.digestOf(ours.tree), message);
+            assertArrayEquals(WholeDigest.of(theirs.tree), WholeDigest.of(ours.tree), message);
             ours.flush();
             assertArrayEquals(
-                    StateCut.digestOf(theirs.tree), StateCut.digestOf(ours.store.load(0)), message);
+                    WholeDigest.of(theirs.tree), WholeDigest.of(ours.store.load(0)), message);
             assertEquals(0, ours.tree.pendingBytes(), message);
         }
     }
@@ -366,7 +364,7 @@ class TransferTest {
 
         assertEquals(other.tree.pendingBytes(), t.tree.pendingBytes());
         assertEquals(3, t.flush().rows().size());
-        assertArrayEquals(StateCut.digestOf(other.tree), StateCut.digestOf(t.store.load(0)));
+        assertArrayEquals(WholeDigest.of(other.tree), WholeDigest.of(t.store.load(0)));
     }
 
     @Test

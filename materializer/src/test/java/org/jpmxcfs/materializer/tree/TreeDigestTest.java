@@ -102,7 +102,7 @@ class TreeDigestTest {
         }
 
         // when, then
-        assertArrayEquals(expected.digest(), StateCut.digestOf(tree));
+        assertArrayEquals(expected.digest(), WholeDigest.of(tree));
         assertEquals(
                 List.of(0L, 15L, 17L),
                 tree.nodes().inInodeOrder().stream().map(node -> node.inode).toList());

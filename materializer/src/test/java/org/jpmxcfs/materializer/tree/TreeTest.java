@@ -54,7 +54,7 @@ class TreeTest {
         Tree loaded = t.store.load(0);
 
         // then
-        assertArrayEquals(StateCut.digestOf(t.tree), StateCut.digestOf(loaded));
+        assertArrayEquals(WholeDigest.of(t.tree), WholeDigest.of(loaded));
         assertEquals(t.tree.checksum(), loaded.checksum());
         assertEquals(t.tree.appliedIndex(), loaded.appliedIndex());
         assertEquals(0, t.tree.pendingBytes());
@@ -123,7 +123,7 @@ class TreeTest {
         entries.forEach(second::apply);
 
         // then
-        assertArrayEquals(StateCut.digestOf(first), StateCut.digestOf(second));
+        assertArrayEquals(WholeDigest.of(first), WholeDigest.of(second));
         assertEquals(first.checksum(), second.checksum());
     }
 

@@ -377,7 +377,7 @@ class ArchiveEqualityTest {
         Entry entry = expected.journal().entry(index, null);
         assertEquals(
                 files,
-                lastingFiles(actual, actual.timeline().indexAt(entry.timeMillis())),
+                lastingFiles(actual, actual.timeline().entryAt(entry.timeMillis()).index()),
                 "time of " + index);
         if (index % 5 == 0) {
             assertIterableEquals(

@@ -51,7 +51,7 @@ import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
-import org.jpmxcfs.materializer.tree.StateCut;
+import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,7 +101,7 @@ class AuditTrailTest {
             assertTrue(isRemoved(node, indexes.get(2)));
             assertEquals("nfs: a\n  size 2\n", text(node, indexes.get(3)));
             node.materializer.flush();
-            digest = StateCut.digestOf(node.materializer.tree());
+            digest = WholeDigest.of(node.materializer.tree());
         }
         CommandRun verify = CommandRun.of("audit", "verify", "--json", dataDir.toString());
         assertEquals("", verify.err());
@@ -120,7 +120,7 @@ class AuditTrailTest {
         // The journal still leads to the same tree.
         Files.delete(dataDir.resolve("config.db"));
         try (StoredNode rebuilt = StoredNode.open(dataDir)) {
-            assertArrayEquals(digest, StateCut.digestOf(rebuilt.materializer.tree()));
+            assertArrayEquals(digest, WholeDigest.of(rebuilt.materializer.tree()));
         }
     }
 
@@ -375,7 +375,7 @@ class AuditTrailTest {
             }
             // then
             assertTrue(isRemoved(b, transferred));
-            digest = StateCut.digestOf(b.materializer.tree());
+            digest = WholeDigest.of(b.materializer.tree());
             b.materializer.flush();
         }
         Path ofB = dataDir.resolve("b");
@@ -383,7 +383,7 @@ class AuditTrailTest {
         assertEquals("", verify.err());
         Files.delete(ofB.resolve("config.db"));
         try (StoredNode rebuilt = StoredNode.open(ofB)) {
-            assertArrayEquals(digest, StateCut.digestOf(rebuilt.materializer.tree()));
+            assertArrayEquals(digest, WholeDigest.of(rebuilt.materializer.tree()));
         }
     }
 

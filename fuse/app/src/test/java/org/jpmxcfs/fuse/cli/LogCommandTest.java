@@ -172,7 +172,10 @@ class LogCommandTest {
 
     private void logAuthor() throws IOException {
         Author worker = new Author(0, Author.NO_LOGIN, 5, "pvedaemon");
-        append(0, LateAuthor.message(1, 1, "a", worker.workingFor("bob@pve", "PUT /access/acl")));
+        append(
+                0,
+                new LateAuthor(1, 1, 0, worker.workingFor("bob@pve", "PUT /access/acl"))
+                        .message("a"));
     }
 
     @Test

@@ -32,8 +32,8 @@ import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
-import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.local.LocalSequencer;
 
@@ -217,7 +217,7 @@ public final class StoredNode implements AutoCloseable {
 
     /** What the tree holds, as one word. */
     public String digest() {
-        return HexFormat.of().formatHex(StateCut.digestOf(materializer.tree()));
+        return HexFormat.of().formatHex(WholeDigest.of(materializer.tree()));
     }
 
     /** The text of a file. */

@@ -186,7 +186,7 @@ class ProxmoxDayTest {
         if (event.has("names")) {
             long first = indexes.get(event.path("names").get(0).asInt() - 1) + 1;
             long last = indexes.get(event.path("names").get(1).asInt());
-            node.append(origin, by, LateAuthor.message(first, last, "node1", by));
+            node.append(origin, by, new LateAuthor(first, last, 0, by).message("node1"));
         } else if (event.has("save")) {
             node.save(origin, by, event.path("save").asString(), text);
         } else if (event.has("write")) {

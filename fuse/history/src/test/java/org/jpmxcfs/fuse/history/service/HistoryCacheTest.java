@@ -121,7 +121,9 @@ class HistoryCacheTest {
 
         assertTrue(
                 ContentRemoval.run(
-                        node.data().base(), Map.of(file.inode(), Set.of(file.version()))));
+                        node.data().base(),
+                        Map.of(file.inode(), Set.of(file.version())),
+                        line -> line));
 
         assertTrue(RemovedContent.isAll(contentAt(first)));
     }

@@ -19,8 +19,8 @@ import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.ProgressListener;
-import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,7 +97,7 @@ class ReleasedMemberTest {
             assertEquals(2, member.journal().entry(LAST_INDEX, null).term());
             assertEquals(LAST_INDEX, tree.appliedIndex());
             assertEquals(recording.checksum(), tree.checksum());
-            assertEquals(recording.digest(), HexFormat.of().formatHex(StateCut.digestOf(tree)));
+            assertEquals(recording.digest(), HexFormat.of().formatHex(WholeDigest.of(tree)));
         }
     }
 

@@ -73,7 +73,7 @@ final class ReportingNodes implements AutoCloseable {
 
         /** pveproxy's log names the user of some entries. */
         void logRequest(long firstIndex, long lastIndex, Author by) throws IOException {
-            append(id, by, LateAuthor.message(firstIndex, lastIndex, "node" + id, by));
+            append(id, by, new LateAuthor(firstIndex, lastIndex, 0, by).message("node" + id));
         }
 
         AuthorReport report() throws MalformedException {

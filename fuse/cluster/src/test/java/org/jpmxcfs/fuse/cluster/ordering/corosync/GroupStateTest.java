@@ -13,7 +13,7 @@ import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Refusal;
-import org.jpmxcfs.materializer.tree.StateCut;
+import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
 import org.jpmxcfs.transport.corosync.wire.WireRow;
 import org.junit.jupiter.api.AfterEach;
@@ -147,7 +147,7 @@ class GroupStateTest {
         assertEquals(3, state.index().count());
         assertArrayEquals(row.digest(), state.index().digest(2));
         assertArrayEquals(state.row(0).digest(), state.index().digest(0));
-        assertArrayEquals(StateCut.digestOf(node.materializer.tree()), state.checksum().get());
+        assertArrayEquals(WholeDigest.of(node.materializer.tree()), state.checksum().get());
     }
 
     private Refusal refusal(String from, String to) {
