@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.netty;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -19,8 +20,46 @@ class OtherVersionTest {
     private static final String REFUSAL =
             "the jpmxcfs versions of the two nodes have no protocol in common; upgrade the older one";
 
+    /** The protocol of the last release, 3829dfda. */
+    private static final String RELEASED = "jpmxcfs/9";
+
     private final TestCluster cluster = new TestCluster();
     private final LinkIdentity other = cluster.identity(2);
+
+    @Test
+    void shouldBeWelcomedIfItIsTheLastRelease() throws IOException {
+        try (TestNode one = new TestNode(cluster.identity(1));
+                RawLink dialled = RawTls.dial(one.port(), other, RELEASED)) {
+            one.connect(memberAt(ClosedPort.NUMBER));
+
+            dialled.hello(other);
+
+            assertInstanceOf(Frame.Welcome.class, dialled.read());
+        }
+    }
+
+    @Test
+    void shouldGetEachMessageThatTheLastReleaseReads() throws IOException {
+        try (SSLServerSocket server = RawTls.listen(other, RELEASED);
+                TestNode one = new TestNode(cluster.identity(1))) {
+            one.connect(memberAt(server.getLocalPort()));
+            try (RawLink peer = RawLink.welcomed(server, cluster.id)) {
+                peer.read(); // a ping
+
+                for (Message message :
+                        List.of(
+                                new Message.AppliedQuery(3, 7),
+                                new Message.RelayQuery(3, 4, 7),
+                                new Message.RelayReply(3, 4, 7),
+                                new Message.Reminder(3, 5, 7),
+                                new Message.Stopped(3, 5))) {
+                    one.send(2, message);
+
+                    assertEquals(new Frame.Carried(message), peer.readAfterPings());
+                }
+            }
+        }
+    }
 
     @Test
     void shouldBeNamedWhenItIsDialled() throws IOException {
@@ -74,7 +113,7 @@ class OtherVersionTest {
 
     @Test
     void shouldNotBeWaitedForIfItCannotConfirmAppliedEntries() throws IOException {
-        try (SSLServerSocket server = RawTls.listen(other);
+        try (SSLServerSocket server = RawTls.listen(other, "jpmxcfs/4");
                 TestNode one = new TestNode(cluster.identity(1))) {
             one.connect(memberAt(server.getLocalPort()));
             try (RawLink older = RawLink.welcomed(server, cluster.id)) {

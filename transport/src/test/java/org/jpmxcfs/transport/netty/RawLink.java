@@ -12,7 +12,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 
 /** One end of a connection whose other end is a node: says what a test wants. */
@@ -33,10 +35,24 @@ final class RawLink implements AutoCloseable {
 
     /** Accepts a connection of a node that dials, as its peer node2 would. */
     static RawLink welcomed(SSLServerSocket server, String clusterId) throws IOException {
-        RawLink link = new RawLink(server.accept());
+        RawLink link = acceptTls(server);
         assertInstanceOf(Frame.Hello.class, link.read());
         link.write(new Frame.Welcome(clusterId, 2, "node2", 1));
         return link;
+    }
+
+    /** Skips an {@link MtuProbe}, which comes to the same port without TLS. */
+    private static RawLink acceptTls(SSLServerSocket server) throws IOException {
+        while (true) {
+            SSLSocket socket = (SSLSocket) server.accept();
+            RawLink link = new RawLink(socket);
+            try {
+                socket.startHandshake();
+                return link;
+            } catch (SSLException probe) {
+                link.close();
+            }
+        }
     }
 
     /** Says who it is, truly or not, and more in the same breath. */

@@ -23,7 +23,7 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 /** TLS that trusts everybody and shows any certificate: what somebody hostile would use. */
 final class RawTls {
     static final String OLDER_TLS = "TLSv1.2";
-    private static final String PROTOCOL = "jpmxcfs/4";
+    private static final String PROTOCOL = "jpmxcfs/10";
 
     private static final int RECEIVE_BYTES_MAX = 16 << 10; // who does not read is noticed soon
     private static final AtomicInteger SOURCES = new AtomicInteger(1);

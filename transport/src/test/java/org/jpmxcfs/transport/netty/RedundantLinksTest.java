@@ -103,9 +103,9 @@ class RedundantLinksTest {
     @Test
     void shouldKeepOneConnectionToAnOlderVersionAndDialTheOtherLinkWhenItEnds() throws IOException {
         one = new TestNode(cluster.identity(1));
-        try (SSLServerSocket second = RawTls.listen(cluster.identity(2))) {
+        try (SSLServerSocket second = RawTls.listen(cluster.identity(2), "jpmxcfs/4")) {
             RawLink link;
-            try (SSLServerSocket first = RawTls.listen(cluster.identity(2))) {
+            try (SSLServerSocket first = RawTls.listen(cluster.identity(2), "jpmxcfs/4")) {
                 // given
                 LinkAddress firstLink = at(0, first.getLocalPort());
                 one.connect(new Member(2, "node2", firstLink.host(), firstLink.port(), true));

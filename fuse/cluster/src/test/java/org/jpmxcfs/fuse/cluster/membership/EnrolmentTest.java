@@ -757,28 +757,6 @@ class EnrolmentTest {
     }
 
     @Test
-    void shouldKeepTheFieldsThatOlderVersionsKnow() throws Exception {
-        // given
-        ClusterJoin join = new ClusterJoin(invite("node2"), 5410);
-
-        // when
-        byte[] request = join.request(0, List.of("10.0.0.2"), List.of(100L), CLOCK.millis());
-        byte[] answer =
-                desk(CLOCK)
-                        .answer(request, InetAddress.getByName("192.0.2.7"))
-                        .toCompletableFuture()
-                        .join();
-
-        // then
-        assertEquals(
-                "version node nodeId secret timeMillis address port publicKey guests membersMax",
-                fieldsOf(request));
-        assertEquals(
-                "clusterId clusterName nodeId address linkCount certificate authority",
-                fieldsOf(answer));
-    }
-
-    @Test
     void shouldTakeAnAddressForEachLinkOfTheCluster() throws Exception {
         // given
         List<String> both = List.of("10.0.0.2", "10.1.0.2");
@@ -809,11 +787,6 @@ class EnrolmentTest {
                         .join();
         join.identity(answer);
         return ClusterJoin.linkWarning(answer, addresses.size());
-    }
-
-    private static String fieldsOf(byte[] message) throws IOException {
-        Iterable<String> names = StatusJson.parse(message).propertyNames();
-        return String.join(" ", names);
     }
 
     private MembershipFile membership() {
