@@ -85,7 +85,6 @@ public final class NettyLinks implements Links, AutoCloseable {
     final RandomGenerator random = new SplittableRandom();
     final List<PeerConnection> unflushed = new ArrayList<>();
     final Map<Integer, LinkStatus> status = new ConcurrentHashMap<>(); // by node id
-    final Map<Integer, Boolean> knowsRelay = new ConcurrentHashMap<>(); // by node id
     final Map<Integer, Boolean> knowsSyncs = new ConcurrentHashMap<>(); // by node id
     final Set<PeerConnection> unidentified = new LinkedHashSet<>();
     final Exclusion exclusion = new Exclusion(this);
@@ -554,11 +553,6 @@ public final class NettyLinks implements Links, AutoCloseable {
     /** Each linked member by node id. Any thread. */
     public Map<Integer, LinkStatus> status() {
         return Map.copyOf(status);
-    }
-
-    /** Whether the version of a member is known to answer no {@link Message.RelayQuery}. */
-    public boolean lacksRelay(int member) {
-        return !knowsRelay.getOrDefault(member, true);
     }
 
     @Override

@@ -280,7 +280,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                             self.nodeName(),
                             links.incarnation,
                             links.address().getPort(),
-                            knowsPaths() ? path.number : 0));
+                            path.number));
         }
     }
 
@@ -373,7 +373,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     /** Opens a connection that was held; see {@link PeerLink#onOpened}. */
     void admit(PeerLink peer, boolean isRestarted) {
         if (!isDialled) {
-            path = peer.dialledOn(knowsPaths() ? hello.path() : 0, host(), hello.port());
+            path = peer.dialledOn(hello.path(), host(), hello.port());
             LinkIdentity self = links.identity;
             sendNow(
                     new Frame.Welcome(
@@ -475,26 +475,6 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         return isRefused;
     }
 
-    /** Whether the version of the peer keeps a connection on each path. */
-    boolean knowsPaths() {
-        return Tls.knowsPaths(tls());
-    }
-
-    /** Whether the version of the peer answers an {@link MtuProbe}. */
-    boolean knowsProbes() {
-        return Tls.knowsProbes(tls());
-    }
-
-    /** Whether the version of the peer answers a {@link Message.AppliedQuery}. */
-    boolean knowsReceipts() {
-        return Tls.knowsReceipts(tls());
-    }
-
-    /** Whether the version of the peer reads the messages of {@link #needsRelay}. */
-    boolean knowsRelay() {
-        return Tls.knowsRelay(tls());
-    }
-
     /** Whether the version of the peer answers a {@link Message.SyncQuery}. */
     boolean knowsSyncs() {
         return Tls.knowsSyncs(tls());
@@ -502,22 +482,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     /** Whether the peer reads this message. An older version would close the connection. */
     boolean reads(Message message) {
-        if (isAboutSync(message)) {
-            return knowsSyncs();
-        }
-        return message instanceof Message.Reminder
-                ? Tls.knowsReminders(tls())
-                : !needsRelay(message) || knowsRelay();
+        return !isAboutSync(message) || knowsSyncs();
     }
 
     private static boolean isAboutSync(Message message) {
         return message instanceof Message.SyncQuery || message instanceof Message.SyncReply;
-    }
-
-    private static boolean needsRelay(Message message) {
-        return message instanceof Message.RelayQuery
-                || message instanceof Message.RelayReply
-                || message instanceof Message.Stopped;
     }
 
     void markAsProbe() {
@@ -544,7 +513,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 || message instanceof Message.SnapshotReply
                 || message instanceof Message.AppliedQuery
                 || message instanceof Message.AppliedReply
-                || needsRelay(message)
+                || message instanceof Message.RelayQuery
+                || message instanceof Message.RelayReply
+                || message instanceof Message.Stopped
                 || isAboutSync(message)
                 || message instanceof Message.Reminder
                 || message instanceof Message.CampaignNow;

@@ -47,8 +47,6 @@ final class PeerLink {
     final boolean isLower; // whether this node has the lower id
     private List<PeerPath> paths = List.of(); // in the order of priority
     private PeerPath valuePath; // has all published values; null while no path is open
-    private boolean isSinglePath; // the peer closes one connection when it accepts another
-    private boolean knowsReceipts = true; // until a connection shows an older version
     private long roundTripNanos;
     private boolean linked; // messages pass both ways
     private long linkedAtNanos; // when that has changed
@@ -134,14 +132,6 @@ final class PeerLink {
         return paths.size() > 1;
     }
 
-    /** A peer that keeps one connection is dialled if there is none, or to try a detour. */
-    boolean mayDial(PeerPath path) {
-        return !isSinglePath
-                || paths.stream()
-                        .filter(other -> other != path && other.open() != null)
-                        .allMatch(other -> path.isDetour() && !other.isDetour());
-    }
-
     // --- connections ----------------------------------------------------------------------------
 
     void tick() {
@@ -162,9 +152,6 @@ final class PeerLink {
      *     values are void then
      */
     void onOpened(PeerPath path, PeerConnection fresh, boolean isRestarted) {
-        isSinglePath = !fresh.knowsPaths();
-        knowsReceipts = fresh.knowsReceipts();
-        links.knowsRelay.put(member.id(), fresh.knowsRelay());
         links.knowsSyncs.put(member.id(), fresh.knowsSyncs());
         if (isRestarted) {
             path.detach(fresh); // so that the listener learns of the interruption
@@ -198,18 +185,14 @@ final class PeerLink {
 
     /** Sends a message. Without an open connection, or if too much waits there, it is lost. */
     void send(Message message) {
-        if (message instanceof Message.AppliedQuery query && !knowsReceipts) {
-            // An older version would close the connection. So the query is answered locally.
-            answerLocally(new Message.AppliedReply(query.term(), query.index()));
-            return;
-        }
         PeerConnection chosen = firstAnswering();
         if (chosen == null) {
             return;
         }
         if (!chosen.reads(message)) {
             if (message instanceof Message.SyncQuery query) {
-                answerLocally(new Message.SyncReply(query.term(), query.index(), false));
+                Message reply = new Message.SyncReply(query.term(), query.index(), false);
+                links.loop.execute(() -> links.listener.received(member.id(), reply));
             }
             return;
         }
@@ -224,10 +207,6 @@ final class PeerLink {
                 }
             }
         }
-    }
-
-    private void answerLocally(Message reply) {
-        links.loop.execute(() -> links.listener.received(member.id(), reply));
     }
 
     /** Null only if no connection is open: nothing overtakes the one that was heard last. */
@@ -352,7 +331,6 @@ final class PeerLink {
                         roundTripNanos,
                         up ? "" : faultOf(configured),
                         !up && paths.stream().anyMatch(PeerPath::isRefused),
-                        isSinglePath,
                         List.copyOf(configured),
                         List.copyOf(detours)));
     }

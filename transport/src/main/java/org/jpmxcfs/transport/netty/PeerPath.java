@@ -160,7 +160,7 @@ final class PeerPath {
     /** Time until the address is to be dialled; unlimited while there is a connection. */
     long restNanos() {
         boolean isServed = connections.stream().anyMatch(this::counts);
-        return address == null || isServed || !peer.mayDial(this) || !links.exclusion.mayDial(peer)
+        return address == null || isServed || !links.exclusion.mayDial(peer)
                 ? Long.MAX_VALUE
                 : dialAtNanos - links.nanos;
     }
@@ -209,7 +209,7 @@ final class PeerPath {
 
     /** Dials to learn which process answers here, unless this node has dialled already. */
     void dialOnce() {
-        if (peer.mayDial(this) && connections.stream().noneMatch(own -> own.isDialled)) {
+        if (connections.stream().noneMatch(own -> own.isDialled)) {
             dial();
         }
     }
@@ -274,7 +274,7 @@ final class PeerPath {
         if (openNanos > GOOD_NANOS) {
             links.log.forget(this);
         }
-        if (isFailure && !isUp() && peer.mayDial(this)) {
+        if (isFailure && !isUp()) {
             fault = RareWarnings.oneLine(why);
             isRefused = ended.isRefused();
             String what = peer.hasSeveralPaths() ? "no link " + address.link() : "no link";
@@ -353,7 +353,7 @@ final class PeerPath {
     }
 
     boolean canBeProbed() {
-        return address != null && !isDetour() && isUp() && open().knowsProbes();
+        return address != null && !isDetour() && isUp();
     }
 
     /** Takes the result of an {@link MtuProbe}. */

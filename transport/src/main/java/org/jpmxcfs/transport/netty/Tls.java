@@ -27,37 +27,14 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 final class Tls implements AutoCloseable {
     static final String PROTOCOL = "TLSv1.3";
 
-    /** The protocol inside TLS of nodes that also sync on request, and report that. */
+    /** The protocol inside TLS. */
     private static final String WITH_SYNCS = "jpmxcfs/10";
 
-    /** The protocol inside TLS of nodes that also remind a follower of what it acknowledged. */
-    private static final String WITH_REMINDERS = "jpmxcfs/9";
+    /** The protocol of the last release, which cannot be asked for a sync. */
+    private static final String WITHOUT_SYNCS = "jpmxcfs/9";
 
-    /** The protocol inside TLS of nodes that also relay receipts, and announce their stop. */
-    private static final String WITH_RELAY = "jpmxcfs/8";
-
-    /** The protocol inside TLS of nodes that also acknowledge applied entries. */
-    private static final String WITH_RECEIPTS = "jpmxcfs/7";
-
-    /** The protocol inside TLS of nodes that also answer an {@link MtuProbe}. */
-    private static final String WITH_PROBES = "jpmxcfs/6";
-
-    /** The protocol inside TLS in which two nodes keep a connection on each {@link PeerPath}. */
-    private static final String WITH_PATHS = "jpmxcfs/5";
-
-    /**
-     * The protocols that this version speaks, the best first; nodes agree on one in the handshake
-     * (ALPN, RFC 7301). The oldest has the same frames, and one connection for two nodes.
-     */
-    private static final List<String> LINK_PROTOCOLS =
-            List.of(
-                    WITH_SYNCS,
-                    WITH_REMINDERS,
-                    WITH_RELAY,
-                    WITH_RECEIPTS,
-                    WITH_PROBES,
-                    WITH_PATHS,
-                    "jpmxcfs/4");
+    /** Nodes agree on the first common one in the handshake (ALPN, RFC 7301). */
+    private static final List<String> LINK_PROTOCOLS = List.of(WITH_SYNCS, WITHOUT_SYNCS);
 
     private static final int WAITING_MAX = 1024;
     private static final long CLOSE_MILLIS_MAX = 200;
@@ -182,30 +159,6 @@ final class Tls implements AutoCloseable {
 
     static boolean hasCommonProtocol(SslHandler handler) {
         return LINK_PROTOCOLS.contains(String.valueOf(handler.engine().getApplicationProtocol()));
-    }
-
-    static boolean knowsPaths(SslHandler handler) {
-        return knowsProbes(handler) || WITH_PATHS.equals(handler.engine().getApplicationProtocol());
-    }
-
-    static boolean knowsProbes(SslHandler handler) {
-        return knowsReceipts(handler)
-                || WITH_PROBES.equals(handler.engine().getApplicationProtocol());
-    }
-
-    static boolean knowsReceipts(SslHandler handler) {
-        return knowsRelay(handler)
-                || WITH_RECEIPTS.equals(handler.engine().getApplicationProtocol());
-    }
-
-    static boolean knowsRelay(SslHandler handler) {
-        return knowsReminders(handler)
-                || WITH_RELAY.equals(handler.engine().getApplicationProtocol());
-    }
-
-    static boolean knowsReminders(SslHandler handler) {
-        return knowsSyncs(handler)
-                || WITH_REMINDERS.equals(handler.engine().getApplicationProtocol());
     }
 
     static boolean knowsSyncs(SslHandler handler) {

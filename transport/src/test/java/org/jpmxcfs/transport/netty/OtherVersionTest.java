@@ -79,7 +79,7 @@ class OtherVersionTest {
     void shouldBeToldWhyWhenItDials() throws IOException {
         try (LogLines log = new LogLines();
                 TestNode one = new TestNode(cluster.identity(1));
-                RawLink dialled = RawTls.dial(one.port(), other, "jpmxcfs/3")) {
+                RawLink dialled = RawTls.dial(one.port(), other, "jpmxcfs/8")) {
             one.connect(memberAt(ClosedPort.NUMBER));
 
             dialled.hello(other);
@@ -111,67 +111,6 @@ class OtherVersionTest {
         }
     }
 
-    @Test
-    void shouldNotBeWaitedForIfItCannotConfirmAppliedEntries() throws IOException {
-        try (SSLServerSocket server = RawTls.listen(other, "jpmxcfs/4");
-                TestNode one = new TestNode(cluster.identity(1))) {
-            one.connect(memberAt(server.getLocalPort()));
-            try (RawLink older = RawLink.welcomed(server, cluster.id)) {
-                older.read(); // a ping
-
-                assertEquals(List.of(new Message.AppliedReply(3, 7)), localAnswers(one));
-            }
-        }
-    }
-
-    @Test
-    void shouldBeWaitedForWhileItsVersionIsUnknown() throws IOException {
-        try (TestNode one = new TestNode(cluster.identity(1))) {
-            one.connect(memberAt(ClosedPort.NUMBER));
-
-            assertEquals(List.of(), localAnswers(one));
-        }
-    }
-
-    @Test
-    void shouldGetNoMessageOfTheRelayWhichItCannotRead() throws IOException {
-        try (SSLServerSocket server = RawTls.listen(other, "jpmxcfs/7");
-                TestNode one = new TestNode(cluster.identity(1))) {
-            one.connect(memberAt(server.getLocalPort()));
-            try (RawLink older = RawLink.welcomed(server, cluster.id)) {
-                older.read(); // a ping
-
-                one.send(2, new Message.RelayQuery(3, 4, 7));
-                one.send(2, new Message.RelayReply(3, 4, 7));
-                one.send(2, new Message.Stopped(3, 5));
-                one.send(2, new Message.AppliedQuery(3, 7));
-
-                assertEquals(
-                        new Frame.Carried(new Message.AppliedQuery(3, 7)), older.readAfterPings());
-                assertTrue(one.links.lacksRelay(2));
-            }
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"jpmxcfs/8, false", "jpmxcfs/9, true"})
-    void shouldGetAReminderOnlyIfItCanReadIt(String protocol, boolean isSent) throws IOException {
-        try (SSLServerSocket server = RawTls.listen(other, protocol);
-                TestNode one = new TestNode(cluster.identity(1))) {
-            one.connect(memberAt(server.getLocalPort()));
-            try (RawLink peer = RawLink.welcomed(server, cluster.id)) {
-                peer.read(); // a ping
-                Message reminder = new Message.Reminder(3, 5, 7);
-                Message next = new Message.Stopped(3, 5);
-
-                one.send(2, reminder);
-                one.send(2, next);
-
-                assertEquals(new Frame.Carried(isSent ? reminder : next), peer.readAfterPings());
-            }
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"jpmxcfs/9, false", "jpmxcfs/10, true"})
     void shouldBeAskedForASyncOnlyIfItCanReportOne(String protocol, boolean isSent)
@@ -195,13 +134,6 @@ class OtherVersionTest {
                 assertEquals(!isSent, one.links.hasMemberWithoutSyncReports());
             }
         }
-    }
-
-    /** Asks node2 for a receipt, and returns what the links answer in its place. */
-    private static List<Message> localAnswers(TestNode node) {
-        node.send(2, new Message.AppliedQuery(3, 7));
-        node.onLoop(() -> {}); // runs after such an answer
-        return node.received.stream().map(TestNode.Received::message).toList();
     }
 
     private static Member memberAt(int port) {

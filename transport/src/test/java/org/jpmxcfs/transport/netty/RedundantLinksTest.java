@@ -2,20 +2,15 @@ package org.jpmxcfs.transport.netty;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLServerSocket;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Location;
-import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.transport.raft.node.LinkStatus;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
@@ -98,40 +93,6 @@ class RedundantLinksTest {
         preferred.setPulled(false);
         Await.until("it is back", () -> isUp(one, 2, 0, 1));
         assertEquals("", path(one, 2, 1).fault());
-    }
-
-    @Test
-    void shouldKeepOneConnectionToAnOlderVersionAndDialTheOtherLinkWhenItEnds() throws IOException {
-        one = new TestNode(cluster.identity(1));
-        try (SSLServerSocket second = RawTls.listen(cluster.identity(2), "jpmxcfs/4")) {
-            RawLink link;
-            try (SSLServerSocket first = RawTls.listen(cluster.identity(2), "jpmxcfs/4")) {
-                // given
-                LinkAddress firstLink = at(0, first.getLocalPort());
-                one.connect(new Member(2, "node2", firstLink.host(), firstLink.port(), true));
-                link = RawLink.welcomed(first, cluster.id);
-                one.awaitUp(2);
-
-                // when
-                one.links.setAddresses(
-                        Map.of(2, List.of(firstLink, at(1, second.getLocalPort()))), Map.of());
-
-                // then it is not dialled, which would make it close the first connection
-                second.setSoTimeout(500);
-                assertThrows(SocketTimeoutException.class, second::accept);
-            }
-
-            // when
-            link.close();
-
-            // then
-            second.setSoTimeout(0);
-            try (RawLink other = RawLink.welcomed(second, cluster.id)) {
-                Await.until("the other link is up", () -> isUp(one, 2, 1));
-                one.send(2, new Message.CampaignNow(7));
-                assertInstanceOf(Frame.Carried.class, other.readAfterPings());
-            }
-        }
     }
 
     /** Exchanges heartbeats, as a leader and a follower do, until entries take a cable. */

@@ -10,7 +10,6 @@ import org.jpmxcfs.log.model.LinkAddress;
  * @param roundTripNanos newest measured round trip; 0 before the first
  * @param fault why the newest attempts of this node failed; empty while the member is up
  * @param isRefused whether the member has answered the newest attempt with a refusal
- * @param isSinglePath whether its version keeps only one connection, so that other paths are idle
  * @param paths one for each configured link, in the order of priority
  * @param detours one for each address that is dialled in addition to those
  */
@@ -19,7 +18,6 @@ public record LinkStatus(
         long roundTripNanos,
         String fault,
         boolean isRefused,
-        boolean isSinglePath,
         List<Path> paths,
         List<Path> detours) {
     /**

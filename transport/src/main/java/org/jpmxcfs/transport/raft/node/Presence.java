@@ -27,7 +27,6 @@ public final class Presence {
             RaftSettings.LEASE_NANOS - TimeUnit.SECONDS.toNanos(2);
 
     private final LongSupplier nanoClock;
-    private final long startNanos;
     private final Set<Integer> linked = ConcurrentHashMap.newKeySet();
 
     /** The members whose last announcement said that they accept changes. */
@@ -44,7 +43,6 @@ public final class Presence {
 
     public Presence(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
-        this.startNanos = nanoClock.getAsLong();
     }
 
     public void linkChanged(int member, boolean isUp) {
@@ -79,22 +77,8 @@ public final class Presence {
      */
     public boolean isPresumedOnline(int member) {
         return quorate.contains(member)
-                && (linked.contains(member) || silentNanos(member) < UNLINKED_NANOS_MAX);
-    }
-
-    /**
-     * Whether a member may claim quorum, judged only by this node's own link to it. The answer is
-     * wrong for a member that reaches the leader but not this node, so use it only where the leader
-     * cannot be asked.
-     */
-    public boolean mayHaveQuorum(int member) {
-        return linked.contains(member)
-                ? quorate.contains(member)
-                : silentNanos(member) < RaftSettings.LEASE_NANOS;
-    }
-
-    private long silentNanos(int member) {
-        return nanoClock.getAsLong() - contactNanos.getOrDefault(member, startNanos);
+                && (linked.contains(member)
+                        || nanoClock.getAsLong() - contactNanos.get(member) < UNLINKED_NANOS_MAX);
     }
 
     private static void set(Set<Integer> members, int member, boolean isIncluded) {

@@ -31,29 +31,9 @@ class PresenceTest {
     }
 
     @Test
-    void shouldExpectQuorumOfAMemberForALeaseAfterItsLinkHasEnded() {
-        presence.linkChanged(2, false);
-
-        seconds += 9;
-        assertTrue(presence.mayHaveQuorum(2));
-        seconds++;
-        assertFalse(presence.mayHaveQuorum(2));
-    }
-
-    @Test
-    void shouldExpectQuorumOfAMemberThatItHasNotHeardSinceItsStart() {
-        Presence started = new Presence(() -> TimeUnit.SECONDS.toNanos(seconds));
-
-        assertTrue(started.mayHaveQuorum(2));
-        seconds += 10;
-        assertFalse(started.mayHaveQuorum(2));
-    }
-
-    @Test
     void shouldBelieveAMemberAtOnceThatSaysItHasNoQuorum() {
         presence.announced(2, false);
 
-        assertFalse(presence.mayHaveQuorum(2));
         assertFalse(presence.isPresumedOnline(2));
     }
 

@@ -107,7 +107,7 @@ public final class AddressProposals {
         List<String> obstacles = new ArrayList<>(unreached());
         boolean isCheckedByOthers = false;
         for (Map.Entry<Integer, LinkStatus> other : links.get().status().entrySet()) {
-            if (other.getValue().isUp() && !other.getValue().isSinglePath()) {
+            if (other.getValue().isUp()) {
                 isCheckedByOthers = true;
                 Answer answer = answers.get(other.getKey());
                 obstacles.addAll(
@@ -195,11 +195,9 @@ public final class AddressProposals {
         return lines.stream().sorted().limit(UNREACHED_MAX).toList();
     }
 
-    /** A member that keeps one connection can be tried at one of its addresses only. */
     private static boolean isReached(LinkStatus link, LinkAddress address) {
         return link.detours().stream()
-                .anyMatch(path ->
-                        path.isUp() && (link.isSinglePath() || path.address().equals(address)));
+                .anyMatch(path -> path.isUp() && path.address().equals(address));
     }
 
     private String describe(int member, LinkStatus link, LinkAddress address) {
@@ -208,14 +206,11 @@ public final class AddressProposals {
                         .filter(path -> path.address().equals(address) && !path.fault().isEmpty())
                         .map(LinkStatus.Path::fault)
                         .findFirst();
-        return "%s cannot reach %s at %s (%s)%s"
+        return "%s cannot reach %s at %s (%s)"
                 .formatted(
                         names.apply(self),
                         names.apply(member),
                         address.host(),
-                        fault.orElse("no answer"),
-                        link.isSinglePath()
-                                ? ", and the older jpmxcfs version there cannot listen on a new address"
-                                : "");
+                        fault.orElse("no answer"));
     }
 }

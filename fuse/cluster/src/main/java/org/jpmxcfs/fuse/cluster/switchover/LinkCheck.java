@@ -97,7 +97,7 @@ final class LinkCheck implements AutoCloseable {
             return Stream.of(describe(node, LinkAddress.of(node), ""));
         }
         return link.paths().stream()
-                .filter(path -> !link.isUp() || (!path.isUp() && !link.isSinglePath()))
+                .filter(path -> !link.isUp() || !path.isUp())
                 .map(path -> describe(node, path.address(), path.fault()));
     }
 

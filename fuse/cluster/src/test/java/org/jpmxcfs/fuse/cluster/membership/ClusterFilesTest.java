@@ -169,10 +169,8 @@ class ClusterFilesTest {
     void shouldNotTellAMemberBehindAddressTranslationThatItHasMoved() throws Exception {
         // given a member whose address is not on its machine
         List<LinkAddress> own = List.of(new LinkAddress(0, "127.0.0.9", 5410));
-        LinkStatus silent =
-                new LinkStatus(false, 0, "no answer", false, false, List.of(), List.of());
-        LinkStatus refusing =
-                new LinkStatus(false, 0, "removed", true, false, List.of(), List.of());
+        LinkStatus silent = new LinkStatus(false, 0, "no answer", false, List.of(), List.of());
+        LinkStatus refusing = new LinkStatus(false, 0, "removed", true, List.of(), List.of());
 
         // when / then
         assertTrue(MemberAddresses.trouble("pi", own, List.of(silent)).contains("set-addresses"));

@@ -290,8 +290,7 @@ public final class ClusterMember extends ClusterOrdering {
 
     /**
      * The member to which a mutation moves a guest, since a migration continues there at once. It
-     * is 0 for other mutations. An older leader does not say which members it has lost, so then it
-     * is also 0 for a member that this node has lost.
+     * is 0 for other mutations.
      */
     private int targetOf(Mutation mutation) {
         if (!(mutation instanceof Mutation.Rename rename)) {
@@ -301,13 +300,10 @@ public final class ClusterMember extends ClusterOrdering {
         if (node.isEmpty()) {
             return 0;
         }
-        ClusterStatus status = sequencer.status();
-        boolean isLeaderOlder = links.lacksRelay(status.leader());
-        return status.members().stream()
+        return sequencer.status().members().stream()
                 .filter(member -> member.name().equals(node))
                 .mapToInt(Member::id)
                 .filter(id -> id != identity.link().nodeId())
-                .filter(id -> !isLeaderOlder || exchange.reports().mayHaveQuorum(id))
                 .findFirst()
                 .orElse(0);
     }

@@ -42,7 +42,7 @@ final class LinkFacts {
                         .filter(one -> one.address().link() == address.link())
                         .findFirst();
         boolean isUp = path.filter(one -> one.isUp() && one.address().equals(address)).isPresent();
-        if (path.isEmpty() || (!isUp && status.isUp() && status.isSinglePath())) {
+        if (path.isEmpty()) {
             return new OrderStatus.Link(address.link(), address.host(), null, null, false);
         }
         String fault = path.get().fault();

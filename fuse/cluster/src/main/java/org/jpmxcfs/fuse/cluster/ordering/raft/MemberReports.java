@@ -93,11 +93,6 @@ final class MemberReports {
         return presence.isOnline(member);
     }
 
-    /** See {@link Presence#mayHaveQuorum}. */
-    boolean mayHaveQuorum(int member) {
-        return presence.mayHaveQuorum(member);
-    }
-
     /** See {@link Presence#isPresumedOnline}. */
     boolean isPresumedOnline(int member) {
         return presence.isPresumedOnline(member);
