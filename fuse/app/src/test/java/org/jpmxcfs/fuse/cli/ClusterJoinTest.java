@@ -104,12 +104,7 @@ class ClusterJoinTest {
                         LinkSettings.defaults(),
                         (from, message) -> {},
                         new MemberEnrolment(
-                                tree,
-                                Set::of,
-                                Optional::empty,
-                                member.link(),
-                                InstantSource.system(),
-                                desk));
+                                tree, Set::of, member.link(), InstantSource.system(), desk));
         opened.add(links);
         address = links.address();
     }

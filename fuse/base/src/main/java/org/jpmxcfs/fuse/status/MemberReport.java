@@ -23,7 +23,8 @@ package org.jpmxcfs.fuse.status;
  * @param quorate whether it takes changes; null also if it is away, or of an older version
  * @param trouble the fault of its own for which it takes none; otherwise null
  * @param restartsChecksum true if its program can restart the checksum of the tree; otherwise null
- * @param membersMax the most members that its program supports; null from an older version
+ * @param membersMax the most members that its program supports. The last release admits the
+ *     33rd voter only if all members send this
  */
 public record MemberReport(
         String role,

@@ -294,11 +294,6 @@ public record OrderStatus(
         return membersWhose(MemberReport::lacksChecksumRestart);
     }
 
-    /** The names of Raft members that have not announced support for more than 32 voters. */
-    public Optional<String> membersWithoutLargeClusters() {
-        return membersWhose(report -> report.membersMax() == null);
-    }
-
     private Optional<String> membersWhose(Predicate<MemberReport> report) {
         return members.stream()
                 .filter(member -> report.test(member.report()))

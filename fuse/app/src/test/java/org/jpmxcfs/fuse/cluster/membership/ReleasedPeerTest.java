@@ -96,7 +96,6 @@ class ReleasedPeerTest {
                 new MemberEnrolment(
                         first.files,
                         Set::of,
-                        java.util.Optional::empty,
                         first.stored.identity().link(),
                         InstantSource.system(),
                         Runnable::run);

@@ -36,7 +36,8 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      * @param publicKey a SubjectPublicKeyInfo
      * @param guests ids of guests that it will bring; null from an older version
      * @param kind null for a node with a mount
-     * @param membersMax the most members that its version supports; null from an older version
+     * @param membersMax the most members that its version supports. The last release refuses a
+     *     node without this in a cluster of more than 32 voters
      */
     record Request(
             int version,

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +43,6 @@ import org.slf4j.LoggerFactory;
  *
  * @param usedIds ids of nodes that have ever changed the tree. They are not used again, because
  *     journals and the tree still hold entries of these nodes
- * @param olderMembers see {@link MemberLimit#requireRoom}
  * @param own this node
  * @param executor runs one request at a time, which waits for changes of the tree; it may refuse
  *     excess ones
@@ -52,7 +50,6 @@ import org.slf4j.LoggerFactory;
 public record MemberEnrolment(
         SharedFiles files,
         Supplier<Set<Integer>> usedIds,
-        Supplier<Optional<String>> olderMembers,
         LinkIdentity own,
         InstantSource clock,
         Executor executor)
@@ -159,7 +156,7 @@ public record MemberEnrolment(
     private CorosyncConf admit(CorosyncConf present, Request request, String address)
             throws IOException {
         Kind kind = request.kind();
-        requireRoom(present, kind, olderMembers);
+        requireRoom(present, kind);
         requireFreeName(present, request.node());
         Set<Integer> used = usedIds.get();
         long id =
@@ -179,9 +176,6 @@ public record MemberEnrolment(
         CorosyncConf next =
                 present.withNode(member)
                         .withFurtherAddresses(member.name(), request.furtherAddresses());
-        if (request.membersMax() == null) {
-            MemberLimit.requireReadableByOlder(next, request.node());
-        }
         if (!new Invitations(files, clock).close(request.node())) {
             throw new UserException(
                     "this token has just been used by another node; make a new one on a member with 'jpmxcfs cluster invite "
@@ -192,8 +186,7 @@ public record MemberEnrolment(
     }
 
     /** Refuses a member that the cluster cannot use; a node with a mount has no kind. */
-    static void requireRoom(CorosyncConf conf, Kind kind, Supplier<Optional<String>> olderMembers)
-            throws UserException {
+    static void requireRoom(CorosyncConf conf, Kind kind) throws UserException {
         for (Member member : conf.members()) {
             if (kind == Kind.WITNESS && member.kind() == kind) {
                 throw new UserException(
@@ -201,7 +194,7 @@ public record MemberEnrolment(
                                 .formatted(member.name()));
             }
         }
-        MemberLimit.requireRoom(conf, kind, olderMembers);
+        MemberLimit.requireRoom(conf);
     }
 
     /** The command of the new node has checked this before. */

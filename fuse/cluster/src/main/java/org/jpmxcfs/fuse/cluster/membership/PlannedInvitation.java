@@ -41,7 +41,7 @@ public final class PlannedInvitation {
         }
         conf = new MembershipFile(files).read();
         MemberEnrolment.requireFreeName(conf, node);
-        MemberEnrolment.requireRoom(conf, kind, status.order()::membersWithoutLargeClusters);
+        MemberEnrolment.requireRoom(conf, kind);
         if (kind != null) {
             requireKnown(status.order());
         }

@@ -77,7 +77,6 @@ class EnrolmentTest {
     private SharedFiles files;
     private ClusterIdentity founder;
     private Set<Integer> usedIds = Set.of(0, 1);
-    private Optional<String> olderMembers = Optional.empty();
 
     @BeforeEach
     void found() throws Exception {
@@ -268,8 +267,7 @@ class EnrolmentTest {
                     return usedIds;
                 };
         MemberEnrolment desk =
-                new MemberEnrolment(
-                        files, ending, Optional::empty, founder.link(), CLOCK, Runnable::run);
+                new MemberEnrolment(files, ending, founder.link(), CLOCK, Runnable::run);
 
         // when / then
         assertRefused(
@@ -573,8 +571,7 @@ class EnrolmentTest {
         SharedFiles readOnly =
                 new SequencedFiles(node::tree, new Leaderless(node.sequencer(), change -> false));
         MemberEnrolment desk =
-                new MemberEnrolment(
-                        readOnly, Set::of, Optional::empty, founder.link(), CLOCK, Runnable::run);
+                new MemberEnrolment(readOnly, Set::of, founder.link(), CLOCK, Runnable::run);
 
         // when / then
         assertRefused(
@@ -589,7 +586,6 @@ class EnrolmentTest {
                 new MemberEnrolment(
                         files,
                         Set::of,
-                        Optional::empty,
                         founder.link(),
                         CLOCK,
                         task -> {
@@ -603,57 +599,9 @@ class EnrolmentTest {
     }
 
     @Test
-    void shouldAdmitTheThirtyThirdVoterOnlyWhenAllMembersAreNew() throws Exception {
-        // given
-        growTo(32);
-        olderMembers = Optional.of("n7");
-        Token token = invite("node33");
-
-        // when / then
-        assertRefused("n7 may run a jpmxcfs version that supports only 32", () -> join(token));
-        olderMembers = Optional.empty();
-        join(token);
-        assertEquals(33, new MembershipFile(files).read().members().size());
-    }
-
-    @Test
-    void shouldRefuseAnOlderNodeInALargeCluster() throws Exception {
-        // given
-        growTo(40);
-        Token token = invite("node41");
-        ClusterJoin.Request older =
-                new ClusterJoin.Request(
-                        1,
-                        "node41",
-                        0,
-                        token.secret(),
-                        NOW.toEpochMilli(),
-                        "10.0.0.41",
-                        null,
-                        5410,
-                        founder.link().certificate().getPublicKey().getEncoded(),
-                        null,
-                        null,
-                        null);
-
-        // when
-        byte[] answer =
-                desk(CLOCK)
-                        .answer(StatusJson.bytes(older), InetAddress.getLoopbackAddress())
-                        .toCompletableFuture()
-                        .get();
-
-        // then
-        String text = new String(answer, StandardCharsets.UTF_8);
-        assertTrue(text.contains("the jpmxcfs version on node41 supports only 32"), text);
-        assertEquals(40, new MembershipFile(files).read().members().size());
-    }
-
-    @Test
     void shouldAdmitTheSixtyFourthMemberAndRefuseTheNext() throws Exception {
         // given
         growTo(63);
-        olderMembers = Optional.of("n7"); // away since this node started
 
         // when
         join(invite("node64"));
@@ -804,8 +752,7 @@ class EnrolmentTest {
     }
 
     private MemberEnrolment desk(InstantSource clock) {
-        return new MemberEnrolment(
-                files, () -> usedIds, () -> olderMembers, founder.link(), clock, Runnable::run);
+        return new MemberEnrolment(files, () -> usedIds, founder.link(), clock, Runnable::run);
     }
 
     private ClusterIdentity join(Token token) throws IOException {

@@ -43,9 +43,6 @@ public final class Cluster implements AutoCloseable {
             "-Xms160m -Xmx160m -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=2"
                     + " -XX:ThreadPriorityPolicy=0";
 
-    /** This node is refused until all members have reported that they support it. */
-    private static final int FIRST_OF_LARGE_CLUSTER = 33;
-
     private final Path root;
     private final Lan lan;
     private final List<Member> members = new ArrayList<>();
@@ -131,9 +128,6 @@ public final class Cluster implements AutoCloseable {
     private static Cluster joined(Cluster cluster) throws IOException {
         try {
             for (int i = 2; i <= cluster.members.size(); i++) {
-                if (i == FIRST_OF_LARGE_CLUSTER) {
-                    cluster.awaitSupportOfLargeCluster();
-                }
                 cluster.join(i, cluster.invite(i)).requireSuccess();
                 cluster.member(i).launch(); // while the next one joins
             }
@@ -144,13 +138,6 @@ public final class Cluster implements AutoCloseable {
             cluster.close();
             throw e;
         }
-    }
-
-    private void awaitSupportOfLargeCluster() {
-        members.subList(0, FIRST_OF_LARGE_CLUSTER - 1).forEach(Member::awaitMounted);
-        Until.holds(
-                "a report of each member",
-                () -> member(1).status().order().membersWithoutLargeClusters().isEmpty());
     }
 
     /** A host in the network that is not one of the cluster's. */

@@ -18,7 +18,6 @@ import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.membership.MemberAddresses;
 import org.jpmxcfs.fuse.cluster.membership.MemberEnrolment;
-import org.jpmxcfs.fuse.cluster.membership.MemberLimit;
 import org.jpmxcfs.fuse.cluster.membership.NewAddresses;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
@@ -129,7 +128,6 @@ public final class ClusterMember extends ClusterOrdering {
                         hostConfig.map(HostConfig::new),
                         new HostConfig(data.appliedCorosyncConf()),
                         this::named,
-                        this::presentMembers,
                         this::follow);
         MemberState state = new MemberState(materializer, data, this::applied, this::replaced);
         this.addresses = new MemberAddresses(stored, data, () -> links, watch);
@@ -198,16 +196,6 @@ public final class ClusterMember extends ClusterOrdering {
         watch.executeLater(this::warnOfRemoval, REMOVAL_MILLIS);
     }
 
-    private MemberLimit.PresentMembers presentMembers() {
-        return new MemberLimit.PresentMembers(
-                sequencer.status().members(), this::supportsLargeClusters);
-    }
-
-    private boolean supportsLargeClusters(int member) {
-        return member == identity.link().nodeId()
-                || exchange.reports().of(member).map(MemberReport::membersMax).isPresent();
-    }
-
     private void warnOfRemoval() {
         String trouble = facts().removalTrouble();
         if (!trouble.isEmpty() && !trouble.equals(loggedRemoval)) {
@@ -227,7 +215,6 @@ public final class ClusterMember extends ClusterOrdering {
         return new MemberEnrolment(
                 files.patiently(LockSupport::parkNanos),
                 () -> materializer.tree().ledger().origins(),
-                () -> status().membersWithoutLargeClusters(),
                 identity.link(),
                 InstantSource.system(),
                 enrolment);

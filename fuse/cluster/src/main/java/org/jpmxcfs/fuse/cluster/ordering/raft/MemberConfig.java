@@ -27,7 +27,6 @@ final class MemberConfig extends ConfigFollower {
     private final Optional<HostConfig> copy;
     private final HostConfig followed;
     private final UnaryOperator<Member> named;
-    private final Supplier<MemberLimit.PresentMembers> presentMembers;
     private final Consumer<List<Member>> configured;
     private volatile CorosyncConf current; // null before the first valid one
     private volatile String trouble = "";
@@ -48,13 +47,11 @@ final class MemberConfig extends ConfigFollower {
             Optional<HostConfig> copy,
             HostConfig followed,
             UnaryOperator<Member> named,
-            Supplier<MemberLimit.PresentMembers> presentMembers,
             Consumer<List<Member>> configured) {
         super(tree, executor);
         this.copy = copy;
         this.followed = followed;
         this.named = named;
-        this.presentMembers = presentMembers;
         this.configured = configured;
     }
 
@@ -64,11 +61,7 @@ final class MemberConfig extends ConfigFollower {
 
     /** Why the file is not followed in all, in one line; empty while it is. */
     String trouble() {
-        return trouble.isEmpty()
-                ? current()
-                        .flatMap(presentMembers.get()::objectionTo)
-                        .orElseGet(this::unfinishedRenaming)
-                : trouble;
+        return trouble.isEmpty() ? unfinishedRenaming() : trouble;
     }
 
     /**
@@ -78,9 +71,7 @@ final class MemberConfig extends ConfigFollower {
      */
     List<Member> members() {
         CorosyncConf conf = current;
-        return conf == null
-                ? List.of()
-                : presentMembers.get().admitted(conf).stream().map(named).toList();
+        return conf == null ? List.of() : conf.members().stream().map(named).toList();
     }
 
     void reportMembers() {
@@ -90,7 +81,7 @@ final class MemberConfig extends ConfigFollower {
         }
     }
 
-    /** Whether a member has got its next name, or was admitted, since the members were reported. */
+    /** Whether a member has got its next name since the members were reported. */
     boolean isReportDue() {
         return !members().equals(reported);
     }

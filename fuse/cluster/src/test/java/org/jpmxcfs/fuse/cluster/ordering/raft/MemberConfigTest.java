@@ -11,9 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
-import org.jpmxcfs.fuse.cluster.membership.MemberLimit;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
@@ -22,7 +20,6 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,8 +33,6 @@ class MemberConfigTest {
     private MemberConfig follower;
     private Path hostFile;
     private List<Member> configured = List.of();
-    private List<Member> present = List.of(ONE, TWO);
-    private Set<Integer> upgraded = Set.of(1);
     private CorosyncConf right;
     private final Map<Integer, String> names = new HashMap<>(Map.of(1, "n1", 2, "n2"));
 
@@ -58,7 +53,6 @@ class MemberConfigTest {
                 Optional.of(new HostConfig(hostFile)),
                 new HostConfig(dir.resolve("followed.conf")),
                 member -> member.withName(names.getOrDefault(member.id(), member.name())),
-                () -> new MemberLimit.PresentMembers(present, upgraded::contains),
                 members -> configured = members);
     }
 
@@ -170,32 +164,11 @@ class MemberConfigTest {
     }
 
     @Test
-    @Tag("slow")
-    void shouldPassThirtyTwoVotersOnlyWhenAllMembersSupportThat() throws Exception {
-        followFileWith(32);
-        assertEquals(32, configured.size());
-        present = List.of(ONE, TWO, configured.get(2).withVote(false));
+    void shouldTakeAFileWithAsManyMembersAsRaftHolds() throws Exception {
+        followFileWith(64);
 
-        followFileWith(33);
-        assertEquals(3, configured.size());
-        assertEquals(
-                "the new members of corosync.conf are not added: n2 may run a jpmxcfs version that supports only 32 voting members; upgrade and start jpmxcfs there first",
-                follower.trouble());
-
-        upgraded = Set.of(1, 2);
-        assertTrue(follower.isReportDue());
-        assertEquals(33, follower.members().size());
+        assertEquals(64, configured.size());
         assertEquals("", follower.trouble());
-    }
-
-    @Test
-    void shouldGrowALargeClusterWithoutTheReportsOfAllMembers() throws Exception {
-        followFileWith(33);
-        present = follower.current().orElseThrow().members();
-
-        followFileWith(34);
-
-        assertEquals(34, configured.size());
     }
 
     private void followFileWith(int voterCount) throws Exception {
