@@ -83,9 +83,4 @@ public record MemberReport(
     public boolean lacksChecksumRestart() {
         return term != null && restartsChecksum == null;
     }
-
-    /** Whether this is known to come from a program that cannot read such mutations. */
-    public boolean isOlderThan(int version) {
-        return mutationVersion != null && mutationVersion < version;
-    }
 }

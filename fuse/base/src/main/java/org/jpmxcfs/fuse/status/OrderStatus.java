@@ -284,11 +284,6 @@ public record OrderStatus(
         return cluster == null ? 1 : members.stream().filter(Member::online).count();
     }
 
-    /** The names of members that do not read mutations of this version; empty if all do. */
-    public Optional<String> membersOlderThan(int mutationVersion) {
-        return membersWhose(report -> report.isOlderThan(mutationVersion));
-    }
-
     /** The names of Raft members that cannot restart the checksum of the tree; empty if all can. */
     public Optional<String> membersWithoutChecksumRestart() {
         return membersWhose(MemberReport::lacksChecksumRestart);

@@ -11,7 +11,6 @@ import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
-import org.jpmxcfs.log.model.MutationCodec;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.pki.Certificates;
@@ -42,9 +41,6 @@ public final class PlannedInvitation {
         conf = new MembershipFile(files).read();
         MemberEnrolment.requireFreeName(conf, node);
         MemberEnrolment.requireRoom(conf, kind);
-        if (kind != null) {
-            requireKnown(status.order());
-        }
         host =
                 conf.member(self)
                         .orElseThrow(() ->
@@ -55,17 +51,6 @@ public final class PlannedInvitation {
         this.data = new DataDirectory(Path.of(status.daemon().dataDir()));
         this.node = node;
         this.kind = kind;
-    }
-
-    /** An older member would take one without a mount for a node that was removed. */
-    private static void requireKnown(OrderStatus order) throws RefusedException {
-        Optional<String> older = order.membersOlderThan(MutationCodec.VERSION_WITH_WITNESSES);
-        if (older.isPresent()) {
-            throw new RefusedException(
-                    older.get()
-                            + ": the jpmxcfs version there does not support members without a mount",
-                    "upgrade jpmxcfs there first");
-        }
     }
 
     /** Opens the invitation; an earlier one of the same node is void. */
