@@ -22,7 +22,8 @@ package org.jpmxcfs.fuse.status;
  *     after its power failure; normally null
  * @param quorate whether it takes changes; null also if it is away, or of an older version
  * @param trouble the fault of its own for which it takes none; otherwise null
- * @param restartsChecksum true if its program can restart the checksum of the tree; otherwise null
+ * @param restartsChecksum always true. The last release restarts an unknown checksum of the tree
+ *     only if all members send this
  * @param membersMax the most members that its program supports. The last release admits the
  *     33rd voter only if all members send this
  */
@@ -77,10 +78,5 @@ public record MemberReport(
                 null,
                 restartsChecksum,
                 membersMax);
-    }
-
-    /** Whether this is known to come from a program that cannot restart the checksum. */
-    public boolean lacksChecksumRestart() {
-        return term != null && restartsChecksum == null;
     }
 }

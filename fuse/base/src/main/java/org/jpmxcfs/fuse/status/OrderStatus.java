@@ -8,7 +8,6 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The engine that orders a node's changes, and its state.
@@ -282,18 +281,6 @@ public record OrderStatus(
     /** Members that are online; a node without a cluster is one. */
     public long onlineCount() {
         return cluster == null ? 1 : members.stream().filter(Member::online).count();
-    }
-
-    /** The names of Raft members that cannot restart the checksum of the tree; empty if all can. */
-    public Optional<String> membersWithoutChecksumRestart() {
-        return membersWhose(MemberReport::lacksChecksumRestart);
-    }
-
-    private Optional<String> membersWhose(Predicate<MemberReport> report) {
-        return members.stream()
-                .filter(member -> report.test(member.report()))
-                .map(Member::name)
-                .reduce((one, next) -> one + ", " + next);
     }
 
     /** Whether a comparison newer than that of entry {@code previous} has come to its end. */

@@ -145,14 +145,10 @@ public final class HealthReport {
     private void addUnknownChecksum(OrderStatus order) {
         String unknown = "the checksum of the tree is unknown";
         if (order.cluster() instanceof RaftStatus) {
-            String until =
-                    order.membersWithoutChecksumRestart()
-                            .map(names -> "after the upgrade of " + names)
-                            .orElse("within seconds while this node has quorum");
             add(
                     Level.WARNING,
-                    "%s, so only 'jpmxcfs cluster status --verify' detects divergence; it restarts %s"
-                            .formatted(unknown, until));
+                    "%s, so only 'jpmxcfs cluster status --verify' detects divergence; it restarts within seconds while this node has quorum"
+                            .formatted(unknown));
         } else if (order.mode() != OrderStatus.Mode.PAST) {
             add(Level.OK, unknown + "; it restarts within seconds while this node takes changes");
         }

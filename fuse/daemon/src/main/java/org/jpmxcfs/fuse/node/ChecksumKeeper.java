@@ -16,12 +16,7 @@ import org.jpmxcfs.transport.Sequencer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Submits a {@link ChecksumRestart} whenever the checksum of this node's tree is unknown.
- *
- * <p>In a Raft cluster it waits until no member has an older release: such a member would lose its
- * checksum at the restart, and could not report that.
- */
+/** Submits a {@link ChecksumRestart} whenever the checksum of this node's tree is unknown. */
 final class ChecksumKeeper implements TreeListener, AutoCloseable {
     /** Between two restarts, because each makes all Raft members read their whole tree. */
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -85,10 +80,9 @@ final class ChecksumKeeper implements TreeListener, AutoCloseable {
         if (tree.get().checksum() != Tree.UNKNOWN_CHECKSUM) {
             return BackgroundTask.UNTIL_WOKEN;
         }
-        OrderStatus order = status.get();
         long now = nanoClock.getAsLong();
         long waitNanos = submittedNanos + PAUSE_NANOS - now;
-        if (order.cluster() instanceof RaftStatus raft && !raft.role().equals("leader")) {
+        if (status.get().cluster() instanceof RaftStatus raft && !raft.role().equals("leader")) {
             waitNanos = Math.max(waitNanos, lostNanos + FOLLOWER_DELAY_NANOS - now);
         }
         if (waitNanos > 0) {
@@ -96,8 +90,7 @@ final class ChecksumKeeper implements TreeListener, AutoCloseable {
         }
         if (sequencer.isQuorate()
                 && !sequencer.isBehind() // a restart may be among the entries that it lacks
-                && !tree.get().isSealed()
-                && order.membersWithoutChecksumRestart().isEmpty()) {
+                && !tree.get().isSealed()) {
             submittedNanos = now;
             submit();
         }

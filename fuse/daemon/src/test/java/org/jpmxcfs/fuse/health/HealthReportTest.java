@@ -91,14 +91,12 @@ class HealthReportTest {
     }
 
     @Test
-    void shouldWarnOfAnUnknownChecksumAndNameTheMembersThatDelayItsRestart() throws Exception {
+    void shouldWarnOfAnUnknownChecksumInARaftCluster() throws Exception {
         add(
-                "{'quorate':true,'tree':{'checksum':'ffffffffffffffff'},'cluster':{'quorate':true,'trouble':''},"
-                        + "'members':[{'name':'a','online':true,'term':1,'restartsChecksum':true},"
-                        + "{'name':'b','online':true,'term':1}]}");
+                "{'quorate':true,'tree':{'checksum':'ffffffffffffffff'},'cluster':{'quorate':true,'trouble':''}}");
 
         String text =
-                "the checksum of the tree is unknown, so only 'jpmxcfs cluster status --verify' detects divergence; it restarts after the upgrade of b";
+                "the checksum of the tree is unknown, so only 'jpmxcfs cluster status --verify' detects divergence; it restarts within seconds while this node has quorum";
         assertEquals(List.of(new Finding(Level.WARNING, text)), report.findings());
     }
 

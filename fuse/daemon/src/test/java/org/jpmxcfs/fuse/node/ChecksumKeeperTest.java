@@ -129,7 +129,7 @@ class ChecksumKeeperTest {
 
     @Test
     void shouldLeaveEachLossToTheLeaderAtFirst() throws IOException {
-        status = raft("follower", "'term':1,'restartsChecksum':true");
+        status = raft("follower");
         nanos.addAndGet(ChecksumKeeper.FOLLOWER_DELAY_NANOS);
         logMaskedText();
         keeper.checksumLost();
@@ -141,30 +141,17 @@ class ChecksumKeeperTest {
     }
 
     @Test
-    void shouldWaitForTheUpgradeOfAnOlderMember() throws IOException {
+    void shouldRestartAtOnceOnTheLeader() throws IOException {
         logMaskedText();
 
-        status = raft("leader", "'term':1");
-        assertFalse(restarts());
-
-        status = raft("leader", "'term':1,'restartsChecksum':true");
-        assertTrue(restarts());
-    }
-
-    @Test
-    void shouldNotWaitForAMemberThatHasNeverReported() throws IOException {
-        logMaskedText();
-
-        status = raft("leader", "'online':false");
+        status = raft("leader");
 
         assertTrue(restarts());
     }
 
-    private static OrderStatus raft(String role, String otherMember) throws IOException {
+    private static OrderStatus raft(String role) throws IOException {
         String json =
-                "{'mode':'cluster','cluster':{'role':'%s'},'members':[{'name':'node2',%s}]}"
-                        .formatted(role, otherMember)
-                        .replace('\'', '"');
+                "{'mode':'cluster','cluster':{'role':'%s'}}".formatted(role).replace('\'', '"');
         return StatusJson.read(json.getBytes(StandardCharsets.UTF_8), NodeStatus.class).order();
     }
 

@@ -286,9 +286,6 @@ final class MemberExchange {
 
         @Override
         public boolean restartChecksums() {
-            if (reportsOfVoters().anyMatch(MemberReport::lacksChecksumRestart)) {
-                return false;
-            }
             int pid = (int) ProcessHandle.current().pid();
             Mutation restart = ChecksumRestart.message(pid, identity.nodeName());
             watch.execute(() -> sequencer.submit(restart, Processes.self()));
