@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
  * damaged memory or a damaged database with the same history: only a digest over the state itself
  * does, {@link ClusterVerification}.
  *
- * <p>Two releases can give a late copy of a request different outcomes, and still have equal trees.
- * So beside another release a different checksum proves nothing, and the digests decide.
- *
  * <p>All methods but {@link #isDivergent}, {@link #warning} and {@link #onUnreadable} are called by
  * the loop thread.
  */
@@ -64,15 +61,6 @@ final class Divergence {
 
         /** Whether the voters that are online are a majority without this node. */
         boolean isMajorityElsewhere();
-
-        /** Whether a voter runs another release of jpmxcfs than this node. */
-        boolean hasOtherRelease();
-
-        /**
-         * Has all members restart their checksums and compare their trees; {@link #onRestarted}
-         * follows. Returns false if a member's release cannot do that.
-         */
-        boolean restartChecksums();
     }
 
     private final int nodeId;
@@ -228,7 +216,7 @@ final class Divergence {
             } else if (right.get().equals(mine)) {
                 confirm(index);
             } else {
-                onChecksumOutvoted(index);
+                onOutvoted("the tree of this node differs from that of the majority", index);
                 return;
             }
         }
@@ -236,17 +224,6 @@ final class Divergence {
             warnOfUndecided();
         } else if (right.isPresent()) {
             undecidedCount = 0;
-        }
-    }
-
-    private void onChecksumOutvoted(long index) {
-        if (remedy.hasOtherRelease() && remedy.restartChecksums()) {
-            LOG.info(
-                    "the checksum as of entry {} differs from that of members with another release of jpmxcfs; comparing the contents of the trees",
-                    index);
-            own.clear(); // if the restart fails, the next checksum asks again
-        } else {
-            onOutvoted("the tree of this node differs from that of the majority", index);
         }
     }
 
@@ -279,11 +256,8 @@ final class Divergence {
             return;
         }
         LOG.error(
-                "{}; this node is read-only until it has fetched the tree from another node. {}",
-                reason,
-                remedy.hasOtherRelease()
-                        ? "The members run different releases of jpmxcfs, which can cause this: upgrade all of them"
-                        : "Check memory and disk of this machine");
+                "{}; this node is read-only until it has fetched the tree from another node. Check memory and disk of this machine",
+                reason);
         divergent = true;
         remedy.resync();
     }

@@ -5,14 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.status.MemberReport;
-import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Member;
-import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.tree.ChecksumRestart;
@@ -276,24 +272,6 @@ final class MemberExchange {
         @Override
         public boolean isMajorityElsewhere() {
             return 2 * voters.stream().filter(reports::isOnline).count() > voters.size();
-        }
-
-        @Override
-        public boolean hasOtherRelease() {
-            return reportsOfVoters()
-                    .anyMatch(report -> !ProgramVersion.current().equals(report.version()));
-        }
-
-        @Override
-        public boolean restartChecksums() {
-            int pid = (int) ProcessHandle.current().pid();
-            Mutation restart = ChecksumRestart.message(pid, identity.nodeName());
-            watch.execute(() -> sequencer.submit(restart, Processes.self()));
-            return true;
-        }
-
-        private Stream<MemberReport> reportsOfVoters() {
-            return voters.stream().map(reports::of).flatMap(Optional::stream);
         }
     }
 }

@@ -26,9 +26,6 @@ class DivergenceTest {
         long applied;
         long sum;
         int resyncs;
-        int restarts;
-        boolean isBesideOtherRelease;
-        boolean canRestart = true;
         boolean isMajorityLinked;
         int published;
         byte[] told = {};
@@ -69,17 +66,6 @@ class DivergenceTest {
         public boolean isMajorityElsewhere() {
             return isMajorityLinked;
         }
-
-        @Override
-        public boolean hasOtherRelease() {
-            return isBesideOtherRelease;
-        }
-
-        @Override
-        public boolean restartChecksums() {
-            restarts++;
-            return canRestart;
-        }
     }
 
     private final List<Peer> peers = new ArrayList<>();
@@ -112,50 +98,13 @@ class DivergenceTest {
     }
 
     @Test
-    void shouldLetTheTreesDecideIfAnotherReleaseHasAnotherChecksum() {
-        // given
-        Peer upgraded = differingPeer();
-        upgraded.isBesideOtherRelease = true;
+    void shouldNotCompareChecksumsFromBeforeARestart() {
+        Peer differing = differingPeer();
 
-        // when it notices, and passes another compared entry before the restart is ordered
-        compareAll();
-        peers.forEach(peer -> peer.apply(64));
-        upgraded.sum = peers.get(1).sum;
-        upgraded.divergence.onRestarted();
+        differing.divergence.onRestarted();
         compareAll();
 
-        // then
-        assertEquals(1, upgraded.restarts);
         assertEquals(List.of(), divergent());
-    }
-
-    @Test
-    void shouldAskAgainIfTheRestartOfTheChecksumsWasNotOrdered() {
-        Peer upgraded = differingPeer();
-        upgraded.isBesideOtherRelease = true;
-        compareAll();
-
-        peers.forEach(peer -> peer.apply(64));
-        compareAll();
-
-        assertEquals(2, upgraded.restarts);
-    }
-
-    @Test
-    void shouldFetchTheTreeAndNameTheReleasesIfTheyCannotRestartTheirChecksums() {
-        Peer upgraded = differingPeer();
-        upgraded.isBesideOtherRelease = true;
-        upgraded.canRestart = false;
-
-        String logged;
-        try (Logged log = Logged.by(Divergence.class)) {
-            compareAll();
-            logged = String.join("\n", log.messages());
-        }
-
-        assertEquals(1, upgraded.resyncs);
-        assertTrue(logged.contains("different releases"), logged);
-        assertFalse(logged.contains("memory"), logged);
     }
 
     @Test
