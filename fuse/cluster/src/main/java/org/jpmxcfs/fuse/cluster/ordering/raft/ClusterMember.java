@@ -400,7 +400,7 @@ public final class ClusterMember extends ClusterOrdering {
                 exchange.verification(),
                 exchange.ownReport(System.currentTimeMillis()),
                 trouble(),
-                sequencer.warning().or(exchange::divergenceWarning).orElse(""),
+                sequencer.warning().orElse(""),
                 fencingRisk(now.members()),
                 sequencer.quorumLossesLastDay(),
                 sequencer.electionsLastDay());
@@ -505,8 +505,8 @@ public final class ClusterMember extends ClusterOrdering {
         exchange.applied(entry, outcome);
     }
 
-    private void replaced(long index) {
-        loop.executor().execute(() -> exchange.replaced(index));
+    private void replaced() {
+        loop.executor().execute(exchange::replaced);
     }
 
     /** Logs what happens in the cluster, and passes it on; on the loop thread. */

@@ -27,8 +27,7 @@ import org.slf4j.LoggerFactory;
  * damaged memory or a damaged database with the same history: only a digest over the state itself
  * does, {@link ClusterVerification}.
  *
- * <p>All methods but {@link #isDivergent}, {@link #warning} and {@link #onUnreadable} are called by
- * the loop thread.
+ * <p>All methods but {@link #isDivergent} and {@link #onUnreadable} are called by the loop thread.
  */
 final class Divergence {
     /** Why a node with a wrong state takes no changes. */
@@ -72,7 +71,6 @@ final class Divergence {
     private int undecidedCount; // comparisons in which nodes differed and no majority was known
     private volatile boolean divergent;
     private volatile boolean unreadable;
-    private volatile long differedIndex; // 0 once the state is known to be right as of that entry
 
     Divergence(int nodeId, Remedy remedy) {
         this.nodeId = nodeId;
@@ -82,16 +80,6 @@ final class Divergence {
     /** Whether this node's state is known to differ from that of the majority. */
     boolean isDivergent() {
         return divergent;
-    }
-
-    /** That the copy which has replaced the state may not have ended a divergence. */
-    Optional<String> warning() {
-        long index = differedIndex;
-        return index == 0
-                ? Optional.empty()
-                : Optional.of(
-                        "the tree of this node differed from that of the majority as of entry %d, and the leader has sent an older copy, so the difference can return: upgrade jpmxcfs on the leader"
-                                .formatted(index));
     }
 
     /**
@@ -124,9 +112,8 @@ final class Divergence {
         own.clear();
     }
 
-    /** A snapshot as of an entry has replaced the state: earlier checksums no longer count. */
-    void onReplaced(long index) {
-        confirm(index);
+    /** A snapshot has replaced the state: earlier checksums no longer count. */
+    void onReplaced() {
         own.clear();
         publishedIndex = 0;
         if (divergent) {
@@ -135,12 +122,6 @@ final class Divergence {
         }
         divergent = false;
         unreadable = false;
-    }
-
-    private void confirm(long index) {
-        if (index >= differedIndex) {
-            differedIndex = 0;
-        }
     }
 
     /** A member has published its checksums; malformed values are ignored. */
@@ -213,9 +194,7 @@ final class Divergence {
                 isUndecided |=
                         others.values().stream()
                                 .anyMatch(sums -> !sums.getOrDefault(index, mine).equals(mine));
-            } else if (right.get().equals(mine)) {
-                confirm(index);
-            } else {
+            } else if (!right.get().equals(mine)) {
                 onOutvoted("the tree of this node differs from that of the majority", index);
                 return;
             }
@@ -229,7 +208,6 @@ final class Divergence {
 
     /** The majority has another state as of an entry. */
     void onOutvoted(String difference, long index) {
-        differedIndex = index / INTERVAL * INTERVAL; // the last entry that checksums can confirm
         requestResync(difference + " as of entry " + index);
     }
 

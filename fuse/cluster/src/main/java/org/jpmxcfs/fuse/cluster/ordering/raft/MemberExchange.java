@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.cluster.ordering.raft;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -113,11 +112,6 @@ final class MemberExchange {
         return verification;
     }
 
-    /** See {@link Divergence#warning}. */
-    Optional<String> divergenceWarning() {
-        return divergence.warning();
-    }
-
     /** What this member says about itself now. */
     MemberReport ownReport(long timeMillis) {
         return ClusterFacts.report(
@@ -177,9 +171,9 @@ final class MemberExchange {
         }
     }
 
-    /** A snapshot as of this entry has replaced this member's state. */
-    void replaced(long index) {
-        divergence.onReplaced(index);
+    /** A snapshot has replaced this member's state. */
+    void replaced() {
+        divergence.onReplaced();
         verification.replaced();
         rejoin.finish();
         watch.execute(this::publishNewQuorum);

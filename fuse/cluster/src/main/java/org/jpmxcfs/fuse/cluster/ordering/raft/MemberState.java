@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 import org.jpmxcfs.fuse.cluster.ordering.TreeState;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.log.model.Entry;
@@ -16,20 +15,20 @@ final class MemberState extends TreeState {
     private final Materializer materializer;
     private final DataDirectory data;
     private final BiConsumer<Entry, Outcome> applied;
-    private final LongConsumer replaced;
+    private final Runnable replaced;
     private volatile boolean isInvalidated;
 
     /**
      * Creates the state of a member; the materializer remains the caller's.
      *
      * @param applied runs after each entry, on the loop thread
-     * @param replaced gets the index of a snapshot that has become the tree, on a worker thread
+     * @param replaced runs when a snapshot has become the tree, on a worker thread
      */
     MemberState(
             Materializer materializer,
             DataDirectory data,
             BiConsumer<Entry, Outcome> applied,
-            LongConsumer replaced) {
+            Runnable replaced) {
         super(materializer);
         this.materializer = materializer;
         this.data = data;
@@ -63,7 +62,7 @@ final class MemberState extends TreeState {
     public void install(Path file, long index) throws IOException {
         super.install(file, index);
         isInvalidated = false;
-        replaced.accept(index);
+        replaced.run();
         materializer.baseLock().lock();
         try {
             Files.deleteIfExists(data.base());

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -47,7 +46,7 @@ class DivergenceTest {
         void take(Peer other) {
             applied = other.applied;
             sum = other.sum;
-            divergence.onReplaced(applied);
+            divergence.onReplaced();
         }
 
         @Override
@@ -105,36 +104,6 @@ class DivergenceTest {
         compareAll();
 
         assertEquals(List.of(), divergent());
-    }
-
-    @Test
-    void shouldWarnAfterAnOlderCopyUntilTheEntryOfTheDifferenceIsConfirmed() {
-        // given
-        Peer wrong = differingPeer();
-        compareAll();
-
-        // when the leader's copy is as of entry 0
-        wrong.take(new Peer(4));
-        wrong.apply(64);
-        compareAll();
-        String warning = wrong.divergence.warning().orElse("");
-        wrong.apply(64);
-        compareAll();
-
-        // then
-        assertTrue(warning.contains("as of entry 128"), warning);
-        assertEquals(Optional.empty(), wrong.divergence.warning());
-    }
-
-    @Test
-    void shouldNotWarnAfterACopyOfThePresentTree() {
-        Peer wrong = differingPeer();
-        compareAll();
-
-        wrong.take(peers.get(1));
-
-        assertEquals(1, wrong.resyncs);
-        assertEquals(Optional.empty(), wrong.divergence.warning());
     }
 
     @Test
