@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.status.OrderStatus;
-import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
@@ -39,17 +38,9 @@ public record MemberRemoval(
         remove(node, CorosyncConf::withoutNode);
     }
 
-    /**
-     * Like {@link #remove}, but leaves the node's section for {@code pvecm delnode}, unless a
-     * member that could become the leader runs another version, which may not know such a section.
-     */
+    /** Like {@link #remove}, but leaves the node's section for {@code pvecm delnode}. */
     public void separate(String node) throws IOException {
-        boolean isKnown =
-                order.take().members().stream()
-                        .filter(OrderStatus.Member::online)
-                        .allMatch(member ->
-                                ProgramVersion.current().equals(member.report().version()));
-        remove(node, isKnown ? CorosyncConf::withSeparated : CorosyncConf::withoutNode);
+        remove(node, CorosyncConf::withSeparated);
     }
 
     private void remove(String node, MembershipFile.Removal edit) throws IOException {

@@ -87,12 +87,12 @@ class MemberRemovalTest {
     }
 
     @Test
-    void shouldLeaveNoSectionThatAnotherVersionWouldTakeForAMember() throws IOException {
+    void shouldLeaveTheSectionOfASeparatedNodeWhateverTheOthersRun() throws IOException {
         growTo(3, "none");
 
         removal.separate("node1");
 
-        assertFalse(file.read().lists("node1"));
+        assertEquals(List.of("node1"), file.read().separatedNodes());
     }
 
     @Test
