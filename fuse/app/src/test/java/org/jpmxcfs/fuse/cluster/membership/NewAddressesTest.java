@@ -167,10 +167,6 @@ class NewAddressesTest {
         Running first = nodes.get(0);
         AddressChange.Daemon daemon =
                 new AddressChange.Daemon() {
-                    @Override
-                    public boolean isOlder() {
-                        return false;
-                    }
 
                     @Override
                     public OrderStatus status() {

@@ -33,9 +33,6 @@ public record AddressChange(
     public interface Daemon {
         OrderStatus status() throws IOException;
 
-        /** Whether it is of a version without {@link AddressProposals}, and only dials. */
-        boolean isOlder();
-
         /** See {@link AddressProposals#propose}. */
         void propose(Map<String, String> addresses) throws IOException;
 
@@ -57,10 +54,6 @@ public record AddressChange(
         if (before.inCluster().filter(cluster -> !cluster.isCorosync()).isEmpty()) {
             throw new UserException(
                     "this node is not in a Raft cluster; with Corosync, change /etc/corosync/corosync.conf on each node, raise its config_version, and restart Corosync");
-        }
-        if (daemon.isOlder()) {
-            carryOutUnchecked(wanted, before);
-            return;
         }
         daemon.propose(wanted.byName());
         try {
@@ -136,29 +129,6 @@ public record AddressChange(
                 .filter(member -> !member.isLinked())
                 .map(OrderStatus.Member::name)
                 .collect(Collectors.joining(", "));
-    }
-
-    /** An older daemon has one link, and can use other addresses only in the place of its own. */
-    private void carryOutUnchecked(NewAddresses wanted, OrderStatus before) throws IOException {
-        if (files.isEmpty()) {
-            throw new UserException(
-                    "this member has no mount: run the command on a node that has one");
-        }
-        if (wanted.byName().values().stream().anyMatch(links -> links.contains(","))) {
-            throw new UserException(
-                    "the running daemon is an older version, and supports only link 0; restart it with the installed version");
-        }
-        MembershipFile file = new MembershipFile(files.get());
-        wanted.applyTo(file.read()); // refuses before anything is changed
-        notices.accept(
-                "the running daemon is an older version, and does not test the new addresses before using them");
-        if (hasLeader(before)) {
-            openFirewall(files.get(), wanted, before);
-        } else {
-            daemon.propose(wanted.byName());
-            awaitQuorum();
-        }
-        file.change(wanted::applyTo);
     }
 
     private void awaitEffect(NewAddresses wanted, OrderStatus checked) throws IOException {

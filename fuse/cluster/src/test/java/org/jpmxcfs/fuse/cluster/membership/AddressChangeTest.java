@@ -24,11 +24,6 @@ class AddressChangeTest {
         }
 
         @Override
-        public boolean isOlder() {
-            return false;
-        }
-
-        @Override
         public void propose(Map<String, String> addresses) {}
 
         @Override

@@ -72,10 +72,7 @@ final class SetAddressesCommand extends PrintingCommand {
         AskedDaemon daemon = new AskedDaemon(mount);
         new AddressChange(daemon, files, REACHED_WITHIN, this::notice)
                 .carryOut(new NewAddresses(addresses), isForced);
-        notice(
-                daemon.isOlder()
-                        ? "corosync.conf has the new addresses; 'jpmxcfs cluster status' shows whether the members reach each other there"
-                        : "corosync.conf has the new addresses, and the cluster has quorum with them");
+        notice("corosync.conf has the new addresses, and the cluster has quorum with them");
         if (json.isWanted()) {
             Map<String, List<OrderStatus.Link>> links = new TreeMap<>();
             daemon.status().members().forEach(member -> links.put(member.name(), member.links()));
@@ -92,11 +89,6 @@ final class SetAddressesCommand extends PrintingCommand {
         @Override
         public OrderStatus status() throws IOException {
             return LiveMount.at(mount.point()).status().order();
-        }
-
-        @Override
-        public boolean isOlder() {
-            return mount.status().socket() == null;
         }
 
         @Override
