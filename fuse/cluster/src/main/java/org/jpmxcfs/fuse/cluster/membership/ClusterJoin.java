@@ -34,10 +34,10 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      * @param address where it will listen; null for the sender's address
      * @param furtherAddresses those on the other links
      * @param publicKey a SubjectPublicKeyInfo
-     * @param guests ids of guests that it will bring; null from an older version
+     * @param guests ids of guests that it will bring
      * @param kind null for a node with a mount
-     * @param membersMax the most members that its version supports. The last release refuses a
-     *     node without this in a cluster of more than 32 voters
+     * @param membersMax the most members that its version supports. The last release refuses a node
+     *     without this in a cluster of more than 32 voters
      */
     record Request(
             int version,
@@ -66,7 +66,8 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
         }
 
         private boolean isWhole() {
-            return version == VERSION && node != null && secret != null && publicKey != null;
+            return version == VERSION
+                    && Stream.of(node, secret, publicKey, guests).allMatch(Objects::nonNull);
         }
     }
 
@@ -75,7 +76,8 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      *
      * @param refusal the reason in one line; null if all other fields are set
      * @param address of the new node, as the others know it
-     * @param linkCount links of the cluster; 0 from an older version, which takes one address
+     * @param linkCount links of the cluster. Without it, the last release warns that only its first
+     *     address was accepted
      * @param takenGuests the ids that are taken in the cluster, if that is the reason
      * @param freeGuests as many free ones
      */
@@ -212,16 +214,10 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      */
     public static Optional<String> linkWarning(byte[] message, int addressCount) {
         int linkCount = StatusJson.find(message, Answer.class).map(Answer::linkCount).orElse(0);
-        String remedy = "; add the other addresses with 'jpmxcfs cluster set-addresses'";
-        if (linkCount == 0 && addressCount > 1) {
-            return Optional.of(
-                    "the inviting member runs an older version, and accepted only the first address"
-                            + remedy);
-        }
         return linkCount > Math.max(1, addressCount)
                 ? Optional.of(
-                        "the cluster has %d links, but this node has an address on only %d%s"
-                                .formatted(linkCount, Math.max(1, addressCount), remedy))
+                        "the cluster has %d links, but this node has an address on only %d; add the other addresses with 'jpmxcfs cluster set-addresses'"
+                                .formatted(linkCount, Math.max(1, addressCount)))
                 : Optional.empty();
     }
 

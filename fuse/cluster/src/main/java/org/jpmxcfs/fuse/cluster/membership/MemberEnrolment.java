@@ -114,7 +114,7 @@ public record MemberEnrolment(
         requireForm(request);
         new Invitations(files, clock).require(request.node(), request.secret(), request.kind());
         requireClock(request);
-        List<Long> brought = request.guests() == null ? List.of() : request.guests();
+        List<Long> brought = request.guests();
         GuestIds ids = GuestIds.of(files);
         // Guests below the name of the new node are its own, from an earlier membership.
         List<Long> taken =

@@ -353,11 +353,21 @@ class EnrolmentTest {
     }
 
     @Test
-    void shouldWarnIfAnOlderMemberHasTakenOnlyTheFirstAddress() {
-        byte[] answer = StatusJson.bytes(ClusterJoin.Answer.refused(null));
+    void shouldRefuseARequestWithoutTheListOfItsGuests() throws Exception {
+        // given
+        ClusterJoin join = new ClusterJoin(invite("node2"), 5410);
+        byte[] request = join.request(0, List.of(), null, CLOCK.millis());
 
-        assertEquals(Optional.empty(), ClusterJoin.linkWarning(answer, 1));
-        assertTrue(ClusterJoin.linkWarning(answer, 2).orElseThrow().contains("older version"));
+        // when
+        byte[] answer =
+                desk(CLOCK)
+                        .answer(request, InetAddress.getLoopbackAddress())
+                        .toCompletableFuture()
+                        .join();
+
+        // then
+        assertRefused("cannot read the join request", () -> join.identity(answer));
+        assertEquals(1, membership().read().members().size());
     }
 
     @Test
