@@ -20,12 +20,12 @@ package org.jpmxcfs.fuse.status;
  * @param doubt why it is not trusted: {@link #POWER_FAILURE} or {@link #OLDER_DATA}; otherwise null
  * @param wentOnWithout the members that may have had newer changes, but did not come back in time
  *     after its power failure; normally null
- * @param quorate whether it takes changes; null also if it is away, or of an older version
+ * @param quorate whether it takes changes; null also if it is away
  * @param trouble the fault of its own for which it takes none; otherwise null
  * @param restartsChecksum always true. The last release restarts an unknown checksum of the tree
  *     only if all members send this
- * @param membersMax the most members that its program supports. The last release admits the
- *     33rd voter only if all members send this
+ * @param membersMax the most members that its program supports. The last release admits the 33rd
+ *     voter only if all members send this
  */
 public record MemberReport(
         String role,

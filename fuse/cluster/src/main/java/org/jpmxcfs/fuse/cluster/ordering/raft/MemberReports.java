@@ -33,8 +33,7 @@ final class MemberReports {
             MemberReport report = StatusJson.read(value, MemberReport.class);
             String own = ProgramVersion.current();
             boolean isFirst = byNode.put(from, report) == null;
-            // An older version does not say it; its link has to suffice.
-            presence.announced(from, !Boolean.FALSE.equals(report.quorate()));
+            presence.announced(from, Boolean.TRUE.equals(report.quorate()));
             if (isFirst && report.version() != null && !report.version().equals(own)) {
                 LOG.info(
                         "node {} runs jpmxcfs {}, but this node runs {}",

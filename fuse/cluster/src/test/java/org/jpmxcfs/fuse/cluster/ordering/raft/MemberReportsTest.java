@@ -25,7 +25,8 @@ class MemberReportsTest {
         assertFalse(reports.isOnline(2), "it has restarted");
 
         reports.receive(2, "n2", "{\"role\": \"follower\"}".getBytes(UTF_8));
-        assertTrue(reports.isOnline(2), "an older version does not say whether it has quorum");
+        assertFalse(reports.isOnline(2), "it has not said that it has quorum");
+        reports.receive(2, "n2", "{\"quorate\": true}".getBytes(UTF_8));
         reports.receive(2, "n2", "{\"quorate\": false}".getBytes(UTF_8));
         assertFalse(reports.isOnline(2));
     }
