@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * File operations on the tree of this node: reads use its views, and changes go through the
  * sequencer. A {@link Location} addresses an entry by path or by inode. Each operation returns 0 or
- * a count, or the negative error number. Any thread may call them. SPEC, section "What the mount
- * shows".
+ * a count, or the negative error number. Any thread may call them. See 'What the mount shows' in
+ * docs/internals/mount.md.
  */
 public class TreeOperations {
     /** The reported inode of the root. */
@@ -301,7 +301,7 @@ public class TreeOperations {
         int written =
                 (flags & O_APPEND) == 0
                         ? writeAt(caller, at, offset, data)
-                        : append(caller, at, data);
+                        : submit(caller, at, new Mutation.Write(at, Mutation.Write.AT_END, data));
         if (written < 0 || (flags & O_DSYNC) == 0) {
             return written;
         }
@@ -315,26 +315,6 @@ public class TreeOperations {
             return data.length == 0 ? 0 : -Errnos.EFBIG;
         }
         return submit(caller, at, new Mutation.Write(at, offset, data));
-    }
-
-    /** A leader refuses an append while an earlier change of the file is not applied yet. */
-    private int append(Caller caller, Location at, byte[] data) {
-        Mutation append = new Mutation.Write(at, Mutation.Write.AT_END, data);
-        Outcome outcome = order(caller, at, append);
-        long endNanos = System.nanoTime() + appendNanosMax;
-        while (outcome.refusal() == Refusal.FORBIDDEN) {
-            if (System.nanoTime() - endNanos >= 0) {
-                return -Errnos.EBUSY;
-            }
-            outcome = order(caller, at, append);
-        }
-        if (outcome.refusal() != Refusal.FILE_TOO_LARGE) {
-            return Errnos.result(outcome);
-        }
-        // Also the answer of an older leader. This tree now has all changes before the refusal.
-        Tree tree = trees.get();
-        Attributes file = tree.find(at);
-        return file == null ? errnoOfAbsent(tree, at) : writeAt(caller, at, file.size(), data);
     }
 
     /** Truncates a file, or pads it with zeros. */
@@ -387,7 +367,7 @@ public class TreeOperations {
 
     /**
      * Sets the modification time, taken modulo 2^32. On a lock, 0 requests an unlock, which
-     * succeeds only if the lock is older than 120 s. SPEC, section "Locks".
+     * succeeds only if the lock is older than 120 s. See 'Locks' in docs/internals/mount.md.
      */
     public int setMtime(Caller caller, Location at, long seconds) {
         if (isReserved(at)) {
@@ -510,20 +490,58 @@ public class TreeOperations {
         return locks != null && locks.inode() == directory;
     }
 
+    /** Makes a change that a client asks for. */
     private int submit(Caller caller, Location at, Mutation mutation) {
-        return Errnos.result(order(caller, at, mutation));
+        if (caller.hasChanged()) {
+            return confirm(mutation);
+        }
+        if (isClusterId(at) && !removesDirectory(mutation)) {
+            return -Errnos.EACCES; // clients may only read that file
+        }
+        return mutation instanceof Mutation.Write write && write.isAppend()
+                ? append(caller, write)
+                : Errnos.result(order(caller, at, mutation));
     }
 
+    /**
+     * Answers a request whose change the previous daemon made before it was killed. Made again, an
+     * append would be doubled, and a creation would fail. That daemon may not have synced it.
+     */
+    private int confirm(Mutation made) {
+        beforeWait.run();
+        int synced = Errnos.result(sequencer.syncOwnDisk());
+        return synced == 0 && made instanceof Mutation.Write write ? write.data().length : synced;
+    }
+
+    /**
+     * Repeats an append until the leader can give it an offset. It cannot while an earlier change
+     * of the file is not applied there, and answers FORBIDDEN. If the leader's tree lacks the file,
+     * the append keeps its offset beyond the limit, and the answer is FILE_TOO_LARGE.
+     */
+    private int append(Caller caller, Mutation.Write append) {
+        long endNanos = System.nanoTime() + appendNanosMax;
+        do {
+            Outcome outcome = order(caller, append.at(), append);
+            if (outcome.refusal() == Refusal.FILE_TOO_LARGE) {
+                Tree tree = trees.get(); // has all changes before the refusal
+                Attributes file = tree.find(append.at());
+                if (file == null) {
+                    return errnoOfAbsent(tree, append.at());
+                }
+                if (file.size() + append.data().length > Limits.FILE_BYTES_MAX) {
+                    return -Errnos.EFBIG;
+                }
+            } else if (outcome.refusal() != Refusal.FORBIDDEN) {
+                return Errnos.result(outcome);
+            }
+        } while (System.nanoTime() - endNanos < 0);
+        return -Errnos.EBUSY;
+    }
+
+    /** Passes a change to the sequencer under the name of its author, and waits for the outcome. */
     private Outcome order(Caller caller, Location at, Mutation mutation) {
-        if (caller.hasChanged()) {
-            beforeWait.run();
-            Outcome synced = sequencer.syncOwnDisk();
-            return synced.isDone() && mutation instanceof Mutation.Write write
-                    ? Outcome.written(write.data().length)
-                    : synced;
-        }
-        if (!sequencer.acceptsChanges() || (isClusterId(at) && !removesDirectory(mutation))) {
-            return Outcome.refused(Refusal.NO_QUORUM); // EACCES, and no append is repeated
+        if (!sequencer.acceptsChanges()) {
+            return Outcome.refused(Refusal.NO_QUORUM);
         }
         Author author = authorOf(caller, at);
         // A partial change reads the present content first.

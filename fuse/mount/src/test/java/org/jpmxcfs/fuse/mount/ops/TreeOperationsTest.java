@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.mount.virtual.VirtualFile;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
@@ -130,6 +131,9 @@ class TreeOperationsTest {
             assertEquals(0, operations.open(CALLER, at, READ_ONLY));
             assertEquals(-Errnos.EACCES, operations.open(CALLER, at, WRITE_ONLY));
             assertEquals(-Errnos.EACCES, operations.write(CALLER, at, 0, new byte[1], 0));
+            assertEquals(
+                    -Errnos.EACCES,
+                    operations.write(CALLER, at, 0, new byte[1], TreeOperations.O_APPEND));
             assertEquals(-Errnos.EACCES, operations.truncate(CALLER, at, 0));
             assertEquals(-Errnos.EACCES, operations.setMtime(CALLER, at, 9));
             assertEquals(-Errnos.EACCES, operations.remove(CALLER, at));
@@ -181,17 +185,46 @@ class TreeOperationsTest {
     }
 
     @Test
-    void shouldAppendAfterChangesThatThisNodeLackedIfTheLeaderIsOlder() {
-        // given: a leader that orders the request as it is, after that of another node
+    void shouldRepeatAnAppendToAFileThatTheLeaderDidNotKnowYet() {
+        // given another node that appends before the repetition is ordered
+        order.decisions.add(append -> append);
         order.decisions.add(append -> {
             Mutation other = new Mutation.Write(FILE, 5, new byte[] {',', ' '});
             tree.apply(new Entry(tree.appliedIndex() + 1, 1, 2, 0, 5_000_000, other));
-            return append;
+            Mutation.Write write = (Mutation.Write) append;
+            return write.isAppend() ? new Mutation.Write(FILE, 7, write.data()) : write;
         });
 
         // when, then
         assertEquals(5, append("world"));
         assertEquals("hello, world", fileText());
+    }
+
+    @Test
+    void shouldRefuseAnAppendBeyondTheLimitOfAFile() {
+        int size = Limits.FILE_BYTES_MAX - 1;
+        operations.truncate(CALLER, FILE, size);
+        order.instead = new Mutation.Write(FILE, size, new byte[2]);
+
+        assertEquals(-Errnos.EFBIG, append("!!"));
+    }
+
+    @Test
+    void shouldNotCallAnAppendToARemovedFileTooLarge() {
+        operations.remove(CALLER, FILE);
+
+        assertEquals(-Errnos.ENOENT, append("!"));
+    }
+
+    @Test
+    void shouldOnlyConfirmWhatAKilledDaemonHasChanged() {
+        Caller again = new Caller(0, 4711, true);
+
+        assertEquals(0, operations.create(again, FILE));
+        assertEquals(2, operations.write(again, FILE, 0, new byte[2], TreeOperations.O_APPEND));
+
+        assertEquals(0, order.submitted);
+        assertEquals(2, order.synced);
     }
 
     @Test
