@@ -2,15 +2,14 @@ package org.jpmxcfs.log.model;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * File names are byte strings: the kernel allows any byte but NUL and slash. Throughout the project
  * a name or path is a {@code String} with one char (0 to 255) for each byte, which keeps every byte
- * and costs one byte of memory a char. This class holds the only ways in and out of that form.
+ * and costs one byte of memory a char. This class converts that form to bytes and to text.
  */
 public final class Names {
     private Names() {}
@@ -28,19 +27,24 @@ public final class Names {
         return ofBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The name decoded as UTF-8 if possible, otherwise each byte as one Latin-1 character. */
+    /**
+     * The name as text for people, with U+FFFD for bytes that are not UTF-8. Such a text no longer
+     * identifies the name: do not store it, compare it or make a path of it.
+     */
     public static String toText(String name) {
+        return new String(toBytes(name), StandardCharsets.UTF_8);
+    }
+
+    /** The text from which {@link #ofText} makes this name; empty if the name is not UTF-8. */
+    public static Optional<String> toExactText(String name) {
         if (isAscii(name)) {
-            return name; // as nearly all are; a decoder costs ten times as much
+            return Optional.of(name); // as nearly all are, and it saves two copies
         }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(toBytes(name)))
-                    .toString();
-        } catch (CharacterCodingException notUtf8) {
-            return name;
-        }
+        return Optional.of(toText(name)).filter(text -> ofText(text).equals(name));
+    }
+
+    public static boolean isUtf8(String name) {
+        return toExactText(name).isPresent();
     }
 
     private static boolean isAscii(String name) {
@@ -66,8 +70,7 @@ public final class Names {
 
     /** Whether a content is text: valid UTF-8 without a NUL. */
     public static boolean isText(byte[] content) {
-        String text = toText(ofBytes(content));
-        return text.indexOf('\0') < 0
-                && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content);
+        String bytes = ofBytes(content);
+        return bytes.indexOf('\0') < 0 && isUtf8(bytes);
     }
 }

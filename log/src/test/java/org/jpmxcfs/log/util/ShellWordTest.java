@@ -21,6 +21,15 @@ class ShellWordTest {
     }
 
     @Test
+    void shouldGiveBashTheBytesOfANameThatIsNotUtf8() throws IOException {
+        String name = "caf\u00e9 '$x'/\u00c3\u00a9";
+        Process bash =
+                new ProcessBuilder("bash", "-c", "printf %s " + ShellWord.ofTree(name)).start();
+
+        assertEquals(name, Names.ofBytes(bash.getInputStream().readAllBytes()));
+    }
+
+    @Test
     void shouldPrintNoControlCharacter() {
         assertEquals("a$'\\x0a'$'\\xe2\\x80\\xae'b", ShellWord.of("a\n\u202eb"));
     }

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -26,7 +27,6 @@ import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.FileFamily;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -62,7 +62,10 @@ final class AllowList {
         }
         boolean isNobody = by.isHa() || by.awaitsUser();
         boolean isListedTask = by.isTask() && user.auditsNode(node(head));
-        return isNobody || isListedTask || user.readsLog() || user.owns(Names.toText(by.apiUser()))
+        return isNobody
+                        || isListedTask
+                        || user.readsLog()
+                        || user.owns(ProxmoxText.decode(by.apiUser()))
                 ? head.author()
                 : ANOTHER_USER;
     }
@@ -87,9 +90,10 @@ final class AllowList {
     /** The task of a change, if Proxmox lists it to this user, and it names no hidden guest. */
     Optional<TabChanges.Task> task(ChangeHead head) {
         Author by = head.by();
-        String[] title = Names.toText(by.apiRequest()).split(" ", 2);
+        String[] title = ProxmoxText.decode(by.apiRequest()).split(" ", 2);
         String id = title.length > 1 ? title[1] : "";
-        boolean isListed = user.owns(Names.toText(by.apiUser())) || user.auditsNode(node(head));
+        boolean isListed =
+                user.owns(ProxmoxText.decode(by.apiUser())) || user.auditsNode(node(head));
         ObjectKey guest = new ObjectKey(ObjectKind.VM, id);
         boolean isHidden = guest.guest().isPresent() && !masked(guest).equals(guest);
         return title[0].isEmpty() || head.undo().isPresent() || !isListed || isHidden

@@ -52,6 +52,21 @@ class GuestNamesTest {
         assertEquals(List.of("Web-Server"), names("/guests?search=e&limit=1"));
     }
 
+    @Test
+    void shouldListAFileWhoseNameIsNotUtf8AndSayWhyItDoesNotOpen() throws Exception {
+        node.files().makeDirectory("odd");
+        for (String name : List.of("a\u00fc", "b", "c")) {
+            write("odd/" + name, "x");
+        }
+
+        JsonNode page = client.json("/tree?path=odd&limit=1");
+        String refusal = client.get("/api/v1/file?path=odd/a%EF%BF%BD").body();
+
+        assertEquals("odd/a\uFFFD", page.at("/entries/0/path").asString());
+        assertEquals("odd/b", page.get("next").asString());
+        assertTrue(refusal.contains("a name that is not UTF-8"), refusal);
+    }
+
     private List<String> names(String question) throws Exception {
         return stream(client.json(question).get("guests"))
                 .map(g -> g.get("name").asString("null"))

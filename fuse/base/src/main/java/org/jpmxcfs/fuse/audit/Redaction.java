@@ -103,6 +103,14 @@ public record Redaction(
         return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 
+    /**
+     * A path as redactions store it: decoded as UTF-8 if possible, otherwise as Latin-1. All nodes
+     * compare their entries with this text, so it must never change.
+     */
+    public static String storedPath(String path) {
+        return Names.toExactText(path).orElse(path);
+    }
+
     /** The files that have lost a content, as text. */
     Set<String> paths() {
         Set<String> paths = new HashSet<>(Set.of(path));
@@ -121,7 +129,7 @@ public record Redaction(
                     entry.origin(),
                     entry.timeMillis(),
                     at.base(),
-                    Names.toText(at.path()),
+                    storedPath(at.path()),
                     write.offset(),
                     write.data().length);
         }

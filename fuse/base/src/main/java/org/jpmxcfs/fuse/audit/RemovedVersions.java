@@ -6,7 +6,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jpmxcfs.fuse.audit.RedactedEntries.Redacted;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.LiveHistory;
 
 /** Tells which changes have lost their content by a redaction. */
@@ -31,7 +30,7 @@ public final class RemovedVersions {
         return byStep.subMap(firstIndex, true, lastIndex, true).entrySet().stream()
                 .filter(step ->
                         step.getKey() == lastIndex
-                                || step.getValue().path().equals(Names.toText(path)))
+                                || step.getValue().path().equals(Redaction.storedPath(path)))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }

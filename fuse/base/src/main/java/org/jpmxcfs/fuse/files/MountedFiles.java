@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -65,7 +65,7 @@ public record MountedFiles(Path mountPoint) implements SharedFiles {
     public List<String> list(String directory) throws IOException {
         try (Stream<Path> children = Files.list(file(directory))) {
             return children.filter(child -> !directory.isEmpty() || isOfTree(child))
-                    .map(child -> Names.ofText(child.getFileName().toString()))
+                    .map(child -> DiskNames.ofPath(child.getFileName()))
                     .toList();
         } catch (NoSuchFileException | NotDirectoryException none) {
             return List.of();
@@ -99,18 +99,17 @@ public record MountedFiles(Path mountPoint) implements SharedFiles {
 
     @Override
     public void replace(String path, byte[] content) throws IOException {
-        patiently(() -> replaceNow(file(path), content));
+        patiently(() -> replaceNow(path, content));
     }
 
-    private static Path replaceNow(Path file, byte[] content) throws IOException {
-        String ending = ".tmp." + ProcessHandle.current().pid();
-        Path unfinished = file.resolveSibling(file.getFileName() + ending);
+    private Path replaceNow(String path, byte[] content) throws IOException {
+        Path unfinished = file(path + ".tmp." + ProcessHandle.current().pid());
         try {
             Files.write(unfinished, content);
             try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
-            return Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            return Files.move(unfinished, file(path), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(unfinished);
         }
@@ -174,7 +173,7 @@ public record MountedFiles(Path mountPoint) implements SharedFiles {
     }
 
     private Path file(String path) {
-        return mountPoint.resolve(Names.toText(path));
+        return mountPoint.resolve(DiskNames.toPath(path));
     }
 
     private UserException notAllowed(AccessDeniedException denied) throws IOException {

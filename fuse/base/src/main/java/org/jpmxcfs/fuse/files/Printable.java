@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.files;
 
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Names;
@@ -16,11 +17,21 @@ public final class Printable {
                     "[\\x00-\\x1f\\x7f-\\x9f\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u206f"
                             + "\\ufeff\\ufff9-\\ufffb]");
 
+    private static final Pattern NOT_PRINTABLE_ASCII = Pattern.compile("[^ -~]");
+
+    /** What a byte that is not UTF-8 becomes in {@link #name}, in JSON and in Java's arguments. */
+    private static final Pattern FOR_OTHER_BYTE = Pattern.compile("\\\\x[89a-f][0-9a-f]|\\uFFFD");
+
     private Printable() {}
 
-    /** A name of the tree, as text on one line. */
+    /**
+     * A name of the tree, as text on one line. If it is not UTF-8, its bytes beyond ASCII are
+     * escapes, so that it differs from every other name.
+     */
     public static String name(String name) {
-        return line(Names.toText(name));
+        return Names.toExactText(name)
+                .map(Printable::line)
+                .orElseGet(() -> escaped(NOT_PRINTABLE_ASCII, name));
     }
 
     /** A path of the tree, as text on one line; the root is a slash. */
@@ -28,17 +39,31 @@ public final class Printable {
         return path.isEmpty() ? "/" : name(path);
     }
 
+    /** Why a path that a user has typed or copied does not identify a file; empty if it does. */
+    public static Optional<String> whyAmbiguous(String typed) {
+        return FOR_OTHER_BYTE.matcher(typed).find()
+                ? Optional.of(
+                        "%s: a name that is not UTF-8 cannot be given as text; name its directory, of which 'jpmxcfs restore DIR --into=COPY' writes all files"
+                                .formatted(line(typed)))
+                : Optional.empty();
+    }
+
     /** The same text with control characters as escapes, such as {@code \n} or {@code \x1b}. */
     public static String line(String text) {
-        return CONTROL.matcher(text)
+        return escaped(CONTROL, text);
+    }
+
+    private static String escaped(Pattern characters, String text) {
+        return characters
+                .matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(escape(found.group().charAt(0))));
     }
 
-    private static String escape(char control) {
-        return switch (control) {
+    private static String escape(char character) {
+        return switch (character) {
             case '\n' -> "\\n";
             case '\t' -> "\\t";
-            default -> (control <= 0xff ? "\\x%02x" : "\\u%04x").formatted((int) control);
+            default -> (character <= 0xff ? "\\x%02x" : "\\u%04x").formatted((int) character);
         };
     }
 }

@@ -7,7 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.DurableFiles;
-import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.FileTree;
 
 /**
@@ -44,7 +44,7 @@ public record KeptFiles(Path root, Path directory) {
     public void copy(String path, byte[] content) throws IOException {
         if (directory != null) {
             DurableFiles.create(
-                    place(DatedCopy.TREE.resolve(Names.toText(path))),
+                    place(DatedCopy.TREE.resolve(DiskNames.toPath(path))),
                     content,
                     FileTree.OWNER_FILE);
         }

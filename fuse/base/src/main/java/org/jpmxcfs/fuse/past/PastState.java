@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Permissions;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
@@ -116,7 +116,7 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
         if (name.isEmpty()) {
             exportBelow(root, "", 0, leftOut);
         } else {
-            Files.createDirectories(root.resolve(Names.toText(name)).getParent());
+            Files.createDirectories(root.resolve(DiskNames.toPath(name)).getParent());
             export(root, name, tree().find(name), leftOut);
         }
         return leftOut;
@@ -132,8 +132,7 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
 
     private void export(Path root, String name, Attributes entry, List<String> leftOut)
             throws IOException {
-        // Java cannot represent a file name that is not UTF-8.
-        Path path = root.resolve(Names.toText(name));
+        Path path = root.resolve(DiskNames.toPath(name));
         int mode;
         if (entry.isDirectory()) {
             Files.createDirectory(path);

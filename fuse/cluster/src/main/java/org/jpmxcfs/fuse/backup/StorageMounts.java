@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.tree.Content;
@@ -78,6 +79,6 @@ public final class StorageMounts {
     }
 
     private static Path path(String property) {
-        return Path.of("/").resolve(Names.toText(property)).normalize();
+        return Path.of("/").resolve(DiskNames.toPath(property)).normalize();
     }
 }

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.files.ProtectedPaths;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
@@ -131,7 +132,7 @@ public final class Trials {
                             length.toSeconds(),
                             paths.stream().map(Names::toText).toList(),
                             saved.size(),
-                            directories(paths).stream().map(Names::toText).toList(),
+                            directories(paths).stream().map(ProxmoxText::decode).toList(),
                             null);
             records.begin(trial, saved);
             return trial;
@@ -168,7 +169,7 @@ public final class Trials {
             return List.of();
         }
         return directories(trial.paths().stream().map(Names::ofText).toList()).stream()
-                .filter(path -> !trial.directories().contains(Names.toText(path)))
+                .filter(path -> !trial.directories().contains(ProxmoxText.decode(path)))
                 .sorted(Comparator.reverseOrder())
                 .toList();
     }
@@ -420,6 +421,9 @@ public final class Trials {
                 reason = Optional.of("runtime state that Proxmox maintains");
             } else if (edits.isAdopted(path)) {
                 reason = Optional.of("a node has joined, and its guests need this file");
+            } else if (!Names.isUtf8(path)) {
+                // The record of a trial names its files as text, which would be another file.
+                reason = Optional.of("its name is not UTF-8; revert it with 'jpmxcfs undo'");
             }
             all.add(TrialChange.of(Names.toText(path), edits.authorsOf(path), reason));
         }

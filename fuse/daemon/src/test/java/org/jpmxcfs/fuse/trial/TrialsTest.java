@@ -120,6 +120,19 @@ class TrialsTest {
     }
 
     @Test
+    void shouldSayThatItKeepsAFileWhoseNameIsNotUtf8() throws IOException {
+        node.makeDirectory("firewall/s\u00fcd");
+        trials.begin(ANNA, "a", LENGTH, List.of("firewall"));
+        write(ANNA, "firewall/caf\u00e9.fw", "new");
+
+        Trial.Outcome outcome = trials.undo().orElseThrow().outcome();
+
+        assertEquals(List.of(), outcome.restored());
+        assertTrue(outcome.kept().toString().contains("not UTF-8"), outcome::toString);
+        assertEquals(SharedFiles.Kind.DIRECTORY, files.kind("firewall/s\u00fcd"));
+    }
+
+    @Test
     void shouldSayThatANamedPathDoesNotExist() throws IOException {
         String said = trials.absence("cluster.fw").orElseThrow();
 

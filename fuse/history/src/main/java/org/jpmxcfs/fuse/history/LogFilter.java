@@ -4,9 +4,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.LogLine;
 
 /**
@@ -75,8 +75,8 @@ public record LogFilter(
     public static Predicate<LogLine> by(String name) {
         return line -> {
             String user = LoggedAction.of(line).map(LoggedAction::user).orElse(line.user());
-            return AuthorText.isUserNamed(Names.toText(user), name)
-                    || Names.toText(line.tag()).equals(name);
+            return AuthorText.isUserNamed(ProxmoxText.decode(user), name)
+                    || ProxmoxText.decode(line.tag()).equals(name);
         };
     }
 

@@ -4,7 +4,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.regex.PatternSyntaxException;
-import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.PathChange;
 
@@ -13,7 +13,7 @@ public final class PathGlob {
     private final PathMatcher matcher;
 
     public PathGlob(String pattern) throws UserException {
-        String glob = Names.toText(pattern);
+        String glob = ProxmoxText.decode(pattern);
         try {
             matcher = FileSystems.getDefault().getPathMatcher("glob:" + glob);
         } catch (PatternSyntaxException malformed) {
@@ -31,8 +31,9 @@ public final class PathGlob {
         return matches(change.path()) || change.target() != null && matches(change.target());
     }
 
+    /** A pattern is typed as text, and must also exclude a name that spells it in Latin-1. */
     public boolean matches(String name) {
-        for (Path at = Path.of(Names.toText(name)); at != null; at = at.getParent()) {
+        for (Path at = Path.of(ProxmoxText.decode(name)); at != null; at = at.getParent()) {
             if (matcher.matches(at)) {
                 return true;
             }

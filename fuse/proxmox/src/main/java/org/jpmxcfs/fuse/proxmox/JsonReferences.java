@@ -61,7 +61,7 @@ public final class JsonReferences {
      */
     static Optional<String> changeExpression(String text, Change change) {
         try {
-            JsonNode present = StatusJson.parse(Names.toText(text));
+            JsonNode present = StatusJson.parse(ProxmoxText.decode(text));
             JsonNode next = present.deepCopy();
             next.findParents("match").forEach(test -> changeTest((ObjectNode) test, change));
             if (next.equals(present)) {

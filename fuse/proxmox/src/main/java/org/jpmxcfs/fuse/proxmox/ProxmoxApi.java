@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
 import tools.jackson.databind.JsonNode;
@@ -205,7 +204,7 @@ public final class ProxmoxApi {
 
     private List<String> run(List<String> arguments) throws IOException {
         ProgramRun run = ProgramRun.of(command(arguments));
-        List<String> lines = Names.toText(run.text()).lines().toList();
+        List<String> lines = ProxmoxText.decode(run.text()).lines().toList();
         if (run.status() != 0) {
             throw new UserException("Proxmox refuses: " + Printable.line(reason(lines)));
         }

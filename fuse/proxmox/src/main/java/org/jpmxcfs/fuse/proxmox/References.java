@@ -427,7 +427,7 @@ public final class References {
         return read(NOTIFICATIONS, tree.read(NOTIFICATIONS)).sections().stream()
                 .filter(References::isInverted)
                 .filter(matcher -> !Collections.disjoint(names(NOTIFICATIONS, matcher), gone))
-                .map(matcher -> text.formatted(Printable.name(matcher.id())))
+                .map(matcher -> text.formatted(ProxmoxText.printable(matcher.id())))
                 .map(line -> FileEdit.of(NOTIFICATIONS, line, present -> present.orElse(null)))
                 .toList();
     }

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.machine.libc.DirectoryEvents;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.util.DiskNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,19 @@ class DirectoryEventsIT implements DirectoryEvents.Listener {
     @Override
     public void overflowed() {
         counts.clear();
+    }
+
+    @Test
+    void shouldWatchADirectoryWhoseNameIsNotUtf8() throws IOException {
+        Path directory = Files.createDirectory(point.resolve(DiskNames.toPath("caf\u00e9")));
+        resumed.complete(null);
+        try (DirectoryEvents events = DirectoryEvents.of(point, this)) {
+            assertTrue(events.watch("caf\u00e9"));
+
+            Files.createDirectory(directory.resolve("a"));
+
+            Until.holds("the event", () -> counts.containsKey("caf\u00e9/a"));
+        }
     }
 
     @Test

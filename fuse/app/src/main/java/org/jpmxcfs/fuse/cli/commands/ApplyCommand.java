@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
 import org.jpmxcfs.fuse.trial.Trial;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Plural;
@@ -218,7 +219,7 @@ public final class ApplyCommand extends PrintingCommand {
         try {
             for (FileDifference file : drift.files()) {
                 if (file.after() != null) {
-                    Path copy = directory.resolve(Names.toText(file.pathAfter()));
+                    Path copy = directory.resolve(DiskNames.toPath(file.pathAfter()));
                     Files.createDirectories(copy.getParent());
                     Files.write(copy, file.after());
                 }

@@ -13,7 +13,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.RecordingCheck;
-import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
 
@@ -55,7 +55,7 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
         } else {
             copied = moment.read(() -> past.exportTo(location, treePath, entry, progress));
         }
-        Path path = location.resolve(Names.toText(treePath));
+        Path path = location.resolve(DiskNames.toPath(treePath));
         warnings.addAll(
                 isDatabase || Files.isDirectory(path)
                         ? moment.warningsOfDirectory(treePath)

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.history.redaction.SoughtLines;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.redaction.RedactionSearch;
@@ -207,7 +208,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
                             .formatted(
                                     Facts.timeOfMillis(line.timeMillis()),
                                     line.index(),
-                                    Printable.name(
+                                    ProxmoxText.printable(
                                             Disclosure.WITHOUT_SECRETS.ofRequest(line.kept()))));
         }
         people.flush();

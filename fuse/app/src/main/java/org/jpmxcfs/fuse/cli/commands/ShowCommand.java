@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
@@ -144,7 +145,7 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
     }
 
     private static void print(byte[] bytes, PrintWriter out) throws IOException {
-        String text = Names.toText(Names.ofBytes(bytes));
+        String text = ProxmoxText.decode(Names.ofBytes(bytes));
         if (Terminal.isAt(Terminal.OUTPUT)) {
             out.print(
                     Stream.of(text.split("\n", -1))

@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.data.StrayFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
@@ -108,7 +109,7 @@ public final class StrayCommand extends CommandGroup {
             throws IOException {
         byte[] content = Files.readAllBytes(from);
         try {
-            Optional<byte[]> there = tree.read(file.toString());
+            Optional<byte[]> there = tree.read(DiskNames.ofPath(file));
             if (there.isPresent() && Arrays.equals(there.get(), content)) {
                 return "same";
             }
@@ -116,9 +117,9 @@ public final class StrayCommand extends CommandGroup {
                 return "left";
             }
             for (int i = 1; i < file.getNameCount(); i++) {
-                tree.makeDirectory(file.subpath(0, i).toString());
+                tree.makeDirectory(DiskNames.ofPath(file.subpath(0, i)));
             }
-            tree.replace(file.toString(), content);
+            tree.replace(DiskNames.ofPath(file), content);
             return there.isPresent() ? "replaced" : "put";
         } catch (IOException refused) {
             throw new UserException(

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.files.NodeLinks;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.log.model.Names;
@@ -44,7 +45,12 @@ public record TreePath(String name, LiveMount mount) {
                         .formatted(text));
     }
 
-    private static String name(Path root, Path path, String node) {
-        return Names.ofText(NodeLinks.follow(node, root.relativize(path).toString()));
+    private static String name(Path root, Path path, String node) throws UserException {
+        String typed = root.relativize(path).toString();
+        Optional<String> ambiguity = Printable.whyAmbiguous(typed);
+        if (ambiguity.isPresent()) {
+            throw new UserException(ambiguity.get());
+        }
+        return Names.ofText(NodeLinks.follow(node, typed));
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.PathChangeJson;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -77,7 +78,8 @@ public final class ChangeOutput {
 
     private List<String> step(PathChange change, NodeNames nodes, String note) {
         String request =
-                Printable.name(Disclosure.WITHOUT_SECRETS.ofRequest(change.by().apiRequest()));
+                ProxmoxText.printable(
+                        Disclosure.WITHOUT_SECRETS.ofRequest(change.by().apiRequest()));
         return List.of(
                 Long.toString(change.index()),
                 time(change.timeMillis(), RECENT_STEP),

@@ -49,6 +49,15 @@ record ApiRequest(WebRequest web, WebUser caller, UnaryOperator<String> treePath
                     "path: write names with a slash between them, from the root, such as"
                             + " nodes/node1/qemu-server/100.conf");
         }
+        Optional<String> ambiguity = Printable.whyAmbiguous(given);
+        if (ambiguity.isPresent()) {
+            throw Problem.of(400, ambiguity.get());
+        }
+        requireVisible(path);
+        return path;
+    }
+
+    void requireVisible(String path) throws Problem {
         if (!maySee(path)) {
             throw Problem.of(
                     403,
@@ -56,7 +65,6 @@ record ApiRequest(WebRequest web, WebUser caller, UnaryOperator<String> treePath
                             + ": a read-only token may not see keys and what is below priv/; log in"
                             + " with 'jpmxcfs web'");
         }
-        return path;
     }
 
     boolean maySee(String path) {

@@ -84,14 +84,19 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         ListedEntry last = listed(after, isNumeric, null);
         found.removeIf(entry -> ListedEntry.ORDER.compare(entry, last) <= 0);
         found.sort(ListedEntry.ORDER);
-        List<ListedEntry> page = found.subList(0, Math.min(limit, found.size()));
+        int count = Math.min(limit, found.size());
+        // The next request names the last entry as text.
+        while (count < found.size() && !Names.isUtf8(found.get(count - 1).path())) {
+            count++;
+        }
+        List<ListedEntry> page = found.subList(0, count);
         ObjectNode answer = ApiJson.object().put("index", tree.appliedIndex());
         answer.set("node", names.addTo(tree, json(path, node)));
         ArrayNode entries = answer.putArray("entries");
         page.forEach(
                 entry -> entries.add(names.addTo(tree, json(entry.path(), entry.attributes()))));
-        boolean isMore = found.size() > limit;
-        return answer.put("next", isMore ? Names.toText(page.get(limit - 1).path()) : null);
+        boolean isMore = found.size() > count;
+        return answer.put("next", isMore ? Names.toText(page.get(count - 1).path()) : null);
     }
 
     private static ListedEntry listed(String path, boolean isNumeric, Attributes entry) {
@@ -140,7 +145,7 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
     private static WebResponse content(
             ApiRequest request, PastState then, PastMoment moment, String path) throws IOException {
         String name = then.nameOf(path);
-        request.path(Names.toText(name)); // it may have been private under that name
+        request.requireVisible(name); // it may have been private under that name
         // A header cannot have every name of a file.
         return withWarning(
                 content(request, then.tree(), name), moment.warnings(name, any -> false));

@@ -12,6 +12,7 @@ import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.DiskNames;
 
 /**
  * Reports the processes that change what is in some directories, see fanotify(7).
@@ -95,7 +96,7 @@ public final class DirectoryEvents implements AutoCloseable {
 
     /** Adds a directory by its path from the root, without those in it; false if it is gone. */
     public boolean watch(String path) {
-        String directory = root + "/" + Names.toText(path);
+        byte[] directory = terminated(path);
         Pointer handle = Memory.allocate(Libc.RUNTIME, HANDLE_HEADER_BYTES + HANDLE_BYTES_MAX);
         handle.putInt(0, HANDLE_BYTES_MAX);
         if (Libc.FUNCTIONS.name_to_handle_at(Libc.AT_FDCWD, directory, handle, new int[1], 0) < 0) {
@@ -108,10 +109,15 @@ public final class DirectoryEvents implements AutoCloseable {
 
     /** Whether the root is still watched. It is not after its file system was mounted again. */
     public boolean isWatching() {
-        return mark(FAN_MARK_REMOVE, FAN_OPEN, root.toString()); // fails only without a mark
+        return mark(FAN_MARK_REMOVE, FAN_OPEN, terminated("")); // fails only without a mark
     }
 
-    private boolean mark(int action, long mask, String directory) {
+    /** The path of a directory as a string of C. */
+    private byte[] terminated(String path) {
+        return Names.toBytes(DiskNames.ofPath(root.resolve(DiskNames.toPath(path))) + '\0');
+    }
+
+    private boolean mark(int action, long mask, byte[] directory) {
         int flags = action | FAN_MARK_ONLYDIR;
         return Libc.FUNCTIONS.fanotify_mark(descriptor, flags, mask, Libc.AT_FDCWD, directory) == 0;
     }

@@ -15,6 +15,7 @@ import jnr.ffi.LibraryLoader;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 import jnr.ffi.Runtime;
+import jnr.ffi.annotations.In;
 import jnr.ffi.types.ssize_t;
 
 /** Functions of the C library. Any thread may call them. */
@@ -95,9 +96,10 @@ public final class Libc {
 
         int fanotify_init(int flags, int eventFlags);
 
-        int fanotify_mark(int descriptor, int flags, long mask, int directory, String path);
+        int fanotify_mark(int descriptor, int flags, long mask, int directory, @In byte[] path);
 
-        int name_to_handle_at(int directory, String path, Pointer handle, int[] mount, int flags);
+        int name_to_handle_at(
+                int directory, @In byte[] path, Pointer handle, int[] mount, int flags);
 
         @ssize_t
         long sendmsg(int socket, Pointer message, int flags);

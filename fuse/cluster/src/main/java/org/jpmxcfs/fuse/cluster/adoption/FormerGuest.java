@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jpmxcfs.fuse.files.GuestIds;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
@@ -42,7 +42,7 @@ public record FormerGuest(GuestPath formerPath, long id, GuestDefinition config)
         if (!unknown.isEmpty()) {
             throw new UserException(
                     "--renumber names guest %d, which is not among those of %s; leave it out"
-                            .formatted(unknown.iterator().next(), Printable.name(node)));
+                            .formatted(unknown.iterator().next(), ProxmoxText.printable(node)));
         }
         for (FormerGuest guest : guests) {
             if (guest.isRenumbered() && renumbering.containsKey(guest.id)) {
@@ -74,13 +74,13 @@ public record FormerGuest(GuestPath formerPath, long id, GuestDefinition config)
     }
 
     public String label() {
-        return Printable.name("%d %s".formatted(formerPath.id(), config.name()).strip())
+        return ProxmoxText.printable("%d %s".formatted(formerPath.id(), config.name()).strip())
                 + (isRenumbered() ? " becomes " + id : "");
     }
 
     /** The disks that keep the former id in their names, for people; empty if there are none. */
     public String disksText() {
-        return Printable.name(String.join(", ", disks()));
+        return ProxmoxText.printable(String.join(", ", disks()));
     }
 
     public boolean isRenumbered() {

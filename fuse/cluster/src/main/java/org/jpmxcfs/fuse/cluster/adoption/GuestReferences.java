@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.FileEdit.Merge;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.JsonReferences;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.Reference.IfGone;
 import org.jpmxcfs.fuse.proxmox.Reference.Target;
@@ -140,7 +141,7 @@ final class GuestReferences {
     }
 
     private void addSecrets(String before, String name, List<FileEdit> edits) throws IOException {
-        String label = Printable.name(name);
+        String label = ProxmoxText.printable(name);
         for (String path : former.contents(SECRETS, path -> true).keySet()) {
             if (path.contains("/" + before + ".")) {
                 String next = path.replace("/" + before + ".", "/" + name + ".");
@@ -155,7 +156,8 @@ final class GuestReferences {
 
     private void addGuest(FormerGuest guest, List<FileEdit> edits) throws IOException {
         String label =
-                Printable.name("guest %d %s".formatted(guest.id(), guest.config().name()).strip());
+                ProxmoxText.printable(
+                        "guest %d %s".formatted(guest.id(), guest.config().name()).strip());
         Optional<byte[]> rules = former.read(guest.formerPath().firewall());
         if (rules.isPresent()) {
             String path = guest.path().firewall();
@@ -221,7 +223,7 @@ final class GuestReferences {
                 sections.stream()
                         .map(Section::id)
                         .filter(id -> next.find(idInCluster(path, id)).isEmpty())
-                        .map(Printable::name)
+                        .map(ProxmoxText::printable)
                         .toList();
         return Optional.of(Printable.path(path) + ": " + String.join(", ", missing))
                 .filter(line -> !missing.isEmpty());
@@ -324,12 +326,12 @@ final class GuestReferences {
             if (!places.computeIfAbsent(old.id(), key -> id).equals(id)) {
                 throw new UserException(
                         "%s: another %s was added meanwhile; try it again"
-                                .formatted(path, Printable.name(section.id())));
+                                .formatted(path, ProxmoxText.printable(section.id())));
             }
             Optional<Section> known = file.find(id);
             Section next =
                     known.map(one -> union(path, one, section)).orElseGet(() -> section.named(id));
-            String label = Printable.name((section.type() + " " + id).strip());
+            String label = ProxmoxText.printable((section.type() + " " + id).strip());
             if (known.isEmpty()) {
                 lines.add("adds " + label);
             } else if (!next.equals(known.get())) {
@@ -416,7 +418,7 @@ final class GuestReferences {
                 continue;
             }
             String added = String.join(",", ids);
-            lines.add("puts %s into pool %s".formatted(added, Printable.name(pool.id())));
+            lines.add("puts %s into pool %s".formatted(added, ProxmoxText.printable(pool.id())));
             Optional<UserFile.Entry> same =
                     known.stream()
                             .filter(one -> one.id().equals(pool.id()) && next.contains(one.line()))

@@ -18,9 +18,9 @@ import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /** Makes changes through the mount of pmxcfs. */
@@ -83,7 +83,7 @@ final class MountedChanges {
 
     private Path file(Location at) {
         String path = tree.get().pathOf(at);
-        return pmxcfs.mountPoint().resolve(Names.toText(path == null ? at.path() : path));
+        return pmxcfs.mountPoint().resolve(DiskNames.toPath(path == null ? at.path() : path));
     }
 
     private static int write(Path file, Mutation.Write write) throws IOException {

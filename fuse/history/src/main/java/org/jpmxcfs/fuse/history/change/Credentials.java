@@ -5,12 +5,12 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.CredentialFile;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Sha256;
 
 /** The object that the history shows for a {@link CredentialFile}. */
@@ -28,7 +28,8 @@ public final class Credentials {
     /** The credential that a file at this path is, if any. */
     public static Optional<ObjectKey> keyOf(String path) {
         String name = path.substring(path.lastIndexOf('/') + 1);
-        return CredentialFile.at(path).map(file -> new ObjectKey(kindOf(file), Names.toText(name)));
+        return CredentialFile.at(path)
+                .map(file -> new ObjectKey(kindOf(file), ProxmoxText.decode(name)));
     }
 
     private static ObjectKind kindOf(CredentialFile file) {

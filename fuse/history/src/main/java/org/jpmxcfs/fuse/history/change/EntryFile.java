@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SecretFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -95,7 +96,7 @@ public enum EntryFile {
 
     private static Map<String, String> lines(Pattern form, byte[] content) {
         Map<String, String> entries = new LinkedHashMap<>();
-        form.matcher(Names.toText(Names.ofBytes(content)))
+        form.matcher(ProxmoxText.decode(Names.ofBytes(content)))
                 .results()
                 .forEach(line -> entries.put(line.group(1), line.group(2)));
         return entries;
@@ -135,7 +136,9 @@ public enum EntryFile {
             if (!line.isEmpty() && !line.startsWith("#")) {
                 String digest = HexFormat.of().formatHex(Sha256.of(Names.toBytes(line)));
                 digests.merge(
-                        SshKey.inLine(Names.toText(line)).map(SshKey::entryName).orElse(digest),
+                        SshKey.inLine(ProxmoxText.decode(line))
+                                .map(SshKey::entryName)
+                                .orElse(digest),
                         digest,
                         String::concat);
             }

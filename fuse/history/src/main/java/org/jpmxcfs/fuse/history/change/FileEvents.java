@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -95,7 +96,9 @@ final class FileEvents {
     }
 
     private static ObjectKey keyOf(ChangedFile file) {
-        return new ObjectKey(ObjectKind.FILE, Names.toText(file.path()));
+        // Keys identify objects, so two names must not get the same text.
+        String name = Names.toExactText(file.path()).orElseGet(() -> Printable.name(file.path()));
+        return new ObjectKey(ObjectKind.FILE, name);
     }
 
     private boolean isRoutine(ChangedFile file) {

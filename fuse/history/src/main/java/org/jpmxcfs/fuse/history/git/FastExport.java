@@ -19,13 +19,13 @@ import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.legacy.EditGrouping;
 import org.jpmxcfs.fuse.history.legacy.RecentSaves;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -341,6 +341,6 @@ public final class FastExport {
     }
 
     private static String text(String path) {
-        return Printable.CONTROL.matcher(Names.toText(path)).replaceAll("?");
+        return Printable.CONTROL.matcher(ProxmoxText.decode(path)).replaceAll("?");
     }
 }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -89,7 +90,12 @@ record Git(Path directory, Map<String, String> environment) {
 
     /** Runs a command that must succeed, and that reads all its input before it prints. */
     Answer require(byte[] input, List<String> words) throws IOException {
-        Answer answer = finish(start(builder(words).redirectError(Redirect.INHERIT)), input);
+        return require(input, words, List.of());
+    }
+
+    private Answer require(byte[] input, List<String> words, Collection<String> paths)
+            throws IOException {
+        Answer answer = finish(start(builder(words, paths).redirectError(Redirect.INHERIT)), input);
         if (!answer.isSuccess()) {
             throw new UserException(
                     "%s: git %s has failed: see above".formatted(directory, words.get(0)));
@@ -98,9 +104,9 @@ record Git(Path directory, Map<String, String> environment) {
     }
 
     /** Runs a command that must succeed on some files. */
-    void requireFor(Collection<String> paths, String... words) throws IOException {
-        Stream<String> command = Stream.concat(Stream.of(words), Stream.of("--"));
-        require(new byte[0], Stream.concat(command, paths.stream().map(Names::toText)).toList());
+    Answer requireFor(Collection<String> paths, String... words) throws IOException {
+        return require(
+                new byte[0], Stream.concat(Stream.of(words), Stream.of("--")).toList(), paths);
     }
 
     /** The paths that a command with {@code -z} prints. */
@@ -127,11 +133,12 @@ record Git(Path directory, Map<String, String> environment) {
     }
 
     byte[] content(String commit, String path) throws IOException {
-        return blob(commit + ":" + Names.toText(path));
+        return blob(Names.ofText(commit) + ":" + path);
     }
 
     byte[] blob(String name) throws IOException {
-        Answer blob = ask("cat-file", "blob", name);
+        ProcessBuilder git = builder(List.of("cat-file", "blob"), List.of(name));
+        Answer blob = finish(start(git.redirectError(Redirect.DISCARD)), new byte[0]);
         return blob.isSuccess() ? blob.output() : null;
     }
 
@@ -209,8 +216,19 @@ record Git(Path directory, Map<String, String> environment) {
     }
 
     private ProcessBuilder builder(List<String> words) {
+        return builder(words, List.of());
+    }
+
+    private ProcessBuilder builder(List<String> words, Collection<String> paths) {
         List<String> command = new ArrayList<>(List.of("git", "--literal-pathspecs"));
         command.addAll(words);
+        if (paths.stream().allMatch(Names::isUtf8)) {
+            paths.forEach(path -> command.add(Names.toText(path)));
+        } else {
+            // Java passes only text to a program, so Bash appends the bytes.
+            String quoted = String.join(" ", paths.stream().map(ShellWord::ofTree).toList());
+            command.addAll(0, List.of("bash", "-c", "exec \"$@\" " + quoted, "bash"));
+        }
         ProcessBuilder git = new ProcessBuilder(command).directory(directory.toFile());
         git.environment().keySet().removeAll(OTHER_REPOSITORY);
         git.environment().putAll(environment);

@@ -22,7 +22,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.git.AppliedCommit.Blob;
 import org.jpmxcfs.fuse.history.git.CommitGraph.Commit;
-import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 
@@ -193,16 +193,20 @@ public final class GitCheckout {
         Set<AppliedCommit> own = new HashSet<>();
         for (AppliedCommit apply : bases.applies(path, MergeBases.numberOf(pulled()), ALL)) {
             Blob blob = apply.files().get(path);
-            String stashed = "refs/stash:" + Names.toText(path);
             if (blob.uncommitted()
                     && ownNumbers.contains(Long.toString(apply.number()))
                     && graph.find(apply.commit()).filter(it -> graph.contains(head, it)).isPresent()
                     && !bases.isCommitted(apply, path)
-                    && !git.text("rev-parse", "--verify", stashed).equals(Optional.of(blob.id()))) {
+                    && !isStashed(path, blob)) {
                 own.add(apply);
             }
         }
         return own;
+    }
+
+    private boolean isStashed(String path, Blob blob) throws IOException {
+        byte[] stashed = git.content("refs/stash", path);
+        return stashed != null && git.idOf(stashed).equals(blob.id());
     }
 
     Set<String> pathsBeyondPull() throws IOException {
@@ -278,7 +282,7 @@ public final class GitCheckout {
     }
 
     Path file(String path) {
-        return git.directory().resolve(Names.toText(path));
+        return git.directory().resolve(DiskNames.toPath(path));
     }
 
     byte[] working(String path) throws IOException {

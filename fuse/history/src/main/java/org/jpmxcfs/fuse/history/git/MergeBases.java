@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.history.git.CommitGraph.Commit;
 import org.jpmxcfs.fuse.history.git.CommitGraph.Origin;
-import org.jpmxcfs.log.model.Names;
 
 /**
  * Finds the content of a file that a commit and the tree had in common last.
@@ -245,10 +244,13 @@ final class MergeBases {
         words.addAll(List.of("--topo-order", "--format=%H %ct", "--no-show-signature", "--raw"));
         words.addAll(List.of("--no-abbrev", "--no-renames", head.id(), "--branches"));
         graph.pulledBy(head).ifPresent(pulled -> words.add("^" + pulled.id()));
-        words.addAll(List.of("--", Names.toText(path)));
         List<Version> found = new ArrayList<>();
         String[] commit = {};
-        for (String line : git.require(words.toArray(String[]::new)).text().lines().toList()) {
+        for (String line :
+                git.requireFor(List.of(path), words.toArray(String[]::new))
+                        .text()
+                        .lines()
+                        .toList()) {
             if (line.startsWith(":")) { // :MODE MODE OLD NEW STATUS PATH
                 String blob = line.split(" ", 5)[3].replaceAll("^0+$", "");
                 found.add(new Version(commit[0], Long.parseLong(commit[1]), blob));

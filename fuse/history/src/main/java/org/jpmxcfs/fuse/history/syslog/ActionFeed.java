@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.past.EntryCursor.Item;
 import org.jpmxcfs.fuse.past.EntryCursor.Kept;
 import org.jpmxcfs.fuse.past.EntryCursor.Missing;
 import org.jpmxcfs.fuse.past.StoredHistory;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.RecordPosition;
@@ -241,17 +242,17 @@ final class ActionFeed {
     }
 
     private static String taskMessage(Entry entry, LoggedAction.Task task, SyslogFormat format) {
-        String user = Names.toText(task.user());
-        String node = Names.toText(task.upid().node());
+        String user = ProxmoxText.decode(task.user());
+        String node = ProxmoxText.decode(task.upid().node());
         ObjectNode fields =
                 SyslogFormat.fields()
                         .put("index", entry.index())
                         .put("timeMillis", entry.timeMillis())
                         .put("nodeName", node)
-                        .put("type", Names.toText(task.type()))
+                        .put("type", ProxmoxText.decode(task.type()))
                         .put("user", user)
                         .put("result", task.result().word())
-                        .put("upid", Names.toText(task.upid().text()));
+                        .put("upid", ProxmoxText.decode(task.upid().text()));
         if (!task.guests().isEmpty()) {
             fields.put(
                     "guest",
@@ -260,7 +261,7 @@ final class ActionFeed {
         String text =
                 "task %s by %s on %s: %s"
                         .formatted(
-                                Names.toText(task.upid().request()),
+                                ProxmoxText.decode(task.upid().request()),
                                 user,
                                 node,
                                 task.result().word());
@@ -282,7 +283,7 @@ final class ActionFeed {
     /** Proxmox logs the renewal of a ticket like a login, hence "authenticated". */
     private static String loginMessage(
             String name, LongSummaryStatistics times, SyslogFormat format) {
-        String user = Names.toText(name);
+        String user = ProxmoxText.decode(name);
         ObjectNode fields =
                 SyslogFormat.fields()
                         .put("user", user)

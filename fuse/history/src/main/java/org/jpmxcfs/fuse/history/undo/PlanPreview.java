@@ -17,13 +17,13 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /** Says what a plan would do, in the words of the history. It shows no secret. */
@@ -137,13 +137,14 @@ public final class PlanPreview {
         ObjectKey key = ObjectFile.keyOf(guest);
         String name = GuestDefinition.of(action.present().orElseGet(action::content)).name();
         String label =
-                (key + " " + Names.toText(name)).strip()
+                (key + " " + ProxmoxText.decode(name)).strip()
                         + " ("
                         + place(GuestPath.parse(action.presentPath()), action)
                         + ")";
         Optional<GuestUpdate> update = GuestUpdate.of(guest, action.present(), action.wanted());
         if (action.kind() == Kind.EXCHANGE) {
-            String earlier = key + " " + Names.toText(GuestDefinition.of(action.content()).name());
+            String earlier =
+                    key + " " + ProxmoxText.decode(GuestDefinition.of(action.content()).name());
             items.add(new Item(label, "is removed"));
             items.add(new Item(earlier.strip() + " (on " + guest.node() + ")", "comes back"));
             return;

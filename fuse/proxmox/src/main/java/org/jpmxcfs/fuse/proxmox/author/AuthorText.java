@@ -2,10 +2,9 @@ package org.jpmxcfs.fuse.proxmox.author;
 
 import java.util.Optional;
 import org.jpmxcfs.fuse.author.UserNames;
-import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.Names;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Formats the authors of changes. Any thread may use it. */
@@ -25,7 +24,9 @@ public final class AuthorText {
         String user = user(by);
         boolean isTask = by.isTask() && !by.apiRequest().isEmpty();
         String program = isTask ? by.apiRequest().split(" ", 2)[0] : by.program();
-        return user.equals(localUser(by)) ? user + " (" + Printable.name(program) + ")" : user;
+        return user.equals(localUser(by))
+                ? user + " (" + ProxmoxText.printable(program) + ")"
+                : user;
     }
 
     /** The program in an author that {@link #forPeople} has printed; empty if it has none. */
@@ -39,7 +40,7 @@ public final class AuthorText {
     /** For entries of the journal: user, program and process, such as {@code anna/vim[4711]}. */
     public String withProcess(Author by) {
         return by.isKnown()
-                ? user(by) + '/' + Printable.name(by.program()) + '[' + by.pid() + ']'
+                ? user(by) + '/' + ProxmoxText.printable(by.program()) + '[' + by.pid() + ']'
                 : UNKNOWN;
     }
 
@@ -53,7 +54,7 @@ public final class AuthorText {
             return "HA";
         }
         if (isForApi(by)) {
-            return by.apiUser().isEmpty() ? "API" : Printable.name(by.apiUser());
+            return by.apiUser().isEmpty() ? "API" : ProxmoxText.printable(by.apiUser());
         }
         return localUser(by);
     }
@@ -76,13 +77,13 @@ public final class AuthorText {
         if (!by.isKnown()) {
             return false;
         }
-        String apiUser = by.isHa() ? "" : Names.toText(by.apiUser());
+        String apiUser = by.isHa() ? "" : ProxmoxText.decode(by.apiUser());
         boolean isLocal = !by.isHa() && !isForApi(by);
         return name.equals(user(by))
                 || (name.endsWith(")") && name.equals(forPeople(by)))
                 || (isLocal && name.equals(Integer.toUnsignedString(by.person())))
                 || isUserNamed(apiUser, name)
-                || name.equals(Names.toText(by.program()));
+                || name.equals(ProxmoxText.decode(by.program()));
     }
 
     /** Whether a name is that of a user or token of Proxmox, with or without realm and token. */
@@ -107,12 +108,12 @@ public final class AuthorText {
         } else {
             author.put("loginUid", Integer.toUnsignedLong(by.loginUid()));
         }
-        author.put("user", user(by)).put("program", Names.toText(by.program()));
+        author.put("user", user(by)).put("program", ProxmoxText.decode(by.program()));
         author.put("pid", by.pid());
         if (!by.apiUser().isEmpty()) {
-            author.put("apiUser", Names.toText(by.apiUser()));
+            author.put("apiUser", ProxmoxText.decode(by.apiUser()));
             String request = Disclosure.WITHOUT_SECRETS.ofRequest(by.apiRequest());
-            author.put("apiRequest", Names.toText(request));
+            author.put("apiRequest", ProxmoxText.decode(request));
         }
     }
 }

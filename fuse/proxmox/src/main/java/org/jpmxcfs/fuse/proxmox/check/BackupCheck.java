@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.CronJob;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.UserFile;
@@ -43,9 +43,9 @@ final class BackupCheck {
     private static ConfigFault faultOf(Section job, String storage) {
         return new ConfigFault(
                 FindingCode.STORAGE_WITHOUT_BACKUPS,
-                FaultPlace.of(JOBS, Printable.name(job.id())),
+                FaultPlace.of(JOBS, ProxmoxText.printable(job.id())),
                 "uses storage %s, whose content lacks backup, so it fails"
-                        .formatted(Printable.name(storage)),
+                        .formatted(ProxmoxText.printable(storage)),
                 job.id() + " " + storage,
                 ConfigFiles.oneOf(JOBS, ConfigFiles.STORAGES));
     }

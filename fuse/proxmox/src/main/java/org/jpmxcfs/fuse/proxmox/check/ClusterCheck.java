@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
-import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.ShellWord;
@@ -67,7 +67,8 @@ final class ClusterCheck {
                                 FaultPlace.of(GuestPath.NODES + node),
                                 "has %s, and this node, %s, is in no cluster: move the files into its directory"
                                         .formatted(
-                                                Plural.of(count, "guest"), Printable.name(ownNode)),
+                                                Plural.of(count, "guest"),
+                                                ProxmoxText.printable(ownNode)),
                                 node,
                                 ConfigFiles.node(node).or(CONF::equals))));
     }
@@ -121,7 +122,7 @@ final class ClusterCheck {
                     FindingCode.MEMBER_WITHOUT_DIRECTORY,
                     FaultPlace.of(CONF),
                     "%s has no files in nodes/: Proxmox has not run under this name"
-                            .formatted(Printable.name(node)),
+                            .formatted(ProxmoxText.printable(node)),
                     path -> path.startsWith(GuestPath.NODES));
         }
     }

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.check.GuestContext.Storage;
 import org.jpmxcfs.materializer.views.GuestType;
 
@@ -69,7 +69,10 @@ final class GuestCheck {
             if (first != null && !PropertyString.has(disk.value(), "shared", true)) {
                 String text =
                         "%s and %s have the same disk %s"
-                                .formatted(first, disk.setting(), Printable.name(disk.volume()));
+                                .formatted(
+                                        first,
+                                        disk.setting(),
+                                        ProxmoxText.printable(disk.volume()));
                 add(guest, FindingCode.DUPLICATE_DISK, text, text, ConfigFiles.file(path));
             }
         }
@@ -93,7 +96,7 @@ final class GuestCheck {
     }
 
     private void add(GuestFacts guest, FindingCode code, String storage, String reason) {
-        String text = "uses storage %s, %s".formatted(Printable.name(storage), reason);
+        String text = "uses storage %s, %s".formatted(ProxmoxText.printable(storage), reason);
         add(
                 guest,
                 code,
@@ -143,7 +146,7 @@ final class GuestCheck {
 
     private void addDuplicate(Possession thing, Set<String> ids) {
         FaultPlace place = FaultPlace.ofGuests(ids);
-        String text = "have the same " + Printable.name(thing.words());
+        String text = "have the same " + ProxmoxText.printable(thing.words());
         Predicate<String> sources = ConfigFiles.guests(ids).or(STORAGES::equals);
         faults.add(
                 place.text(),

@@ -3,10 +3,10 @@ package org.jpmxcfs.fuse.proxmox.check;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 
 /** Finds guests under HA that would not start on another node. */
 final class HaCheck {
@@ -76,7 +76,7 @@ final class HaCheck {
                     FindingCode.HA_LOCAL_DISK,
                     setting,
                     "is on the local storage %s, and is not replicated"
-                            .formatted(Printable.name(disk.get().storage())));
+                            .formatted(ProxmoxText.printable(disk.get().storage())));
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.Reference.Target;
 import org.jpmxcfs.fuse.proxmox.References;
@@ -126,10 +126,11 @@ final class ReferenceCheck {
                         ? "token"
                         : named.target().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         String text =
-                "names %s %s, which does not exist".formatted(kind, Printable.name(named.name()));
+                "names %s %s, which does not exist"
+                        .formatted(kind, ProxmoxText.printable(named.name()));
         String where = mention.part().startsWith("line ") ? "" : mention.part();
         String subject = String.join(" ", ConfigFiles.lastingName(path), where, text);
-        FaultPlace place = FaultPlace.of(path, Printable.name(mention.part()));
+        FaultPlace place = FaultPlace.of(path, ProxmoxText.printable(mention.part()));
         Predicate<String> sources = ConfigFiles.file(path).or(definitionsOf(named));
         return new ConfigFault(code, place, text, subject, sources);
     }

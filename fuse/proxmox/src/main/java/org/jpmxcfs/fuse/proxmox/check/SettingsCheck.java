@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.Subnet;
@@ -127,8 +127,9 @@ final class SettingsCheck {
     private void addShared(String path, String words, Map<String, Set<String>> holders) {
         holders.forEach((thing, names) -> {
             if (names.size() > 1) {
-                String text = words.formatted(Printable.name(thing));
-                FaultPlace place = FaultPlace.of(path, Printable.name(String.join(" and ", names)));
+                String text = words.formatted(ProxmoxText.printable(thing));
+                FaultPlace place =
+                        FaultPlace.of(path, ProxmoxText.printable(String.join(" and ", names)));
                 // It stays the same finding while some of the holders come and go.
                 add(
                         path,
@@ -149,7 +150,7 @@ final class SettingsCheck {
             nodes.stream()
                     .filter(node -> !seen.add(node))
                     .distinct()
-                    .map(node -> "has node %s twice".formatted(Printable.name(node)))
+                    .map(node -> "has node %s twice".formatted(ProxmoxText.printable(node)))
                     .forEach(text -> addConflict(path, section.id(), text));
         }
     }
@@ -207,7 +208,7 @@ final class SettingsCheck {
                             NOTIFICATIONS,
                             matcher.id(),
                             "names target %s, which does not exist"
-                                    .formatted(Printable.name(target)),
+                                    .formatted(ProxmoxText.printable(target)),
                             NOTIFICATIONS::equals);
                 }
             }
@@ -254,7 +255,7 @@ final class SettingsCheck {
                 FindingCode.CONFLICTING_SETTINGS,
                 Subnet.PATH,
                 subnet.id(),
-                "belongs to vnet %s, which %s".formatted(Printable.name(vnet.id()), reason),
+                "belongs to vnet %s, which %s".formatted(ProxmoxText.printable(vnet.id()), reason),
                 ConfigFiles.oneOf(Subnet.PATH, VNETS));
     }
 
@@ -264,7 +265,7 @@ final class SettingsCheck {
 
     private void add(
             FindingCode code, String path, String section, String text, Predicate<String> sources) {
-        FaultPlace place = FaultPlace.of(path, Printable.name(section));
+        FaultPlace place = FaultPlace.of(path, ProxmoxText.printable(section));
         add(path, new ConfigFault(code, place, text, place.text() + text, sources));
     }
 

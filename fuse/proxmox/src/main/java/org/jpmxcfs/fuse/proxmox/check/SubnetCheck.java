@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.JsonReferences;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.Subnet;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -56,7 +56,7 @@ final class SubnetCheck {
     private static ConfigFault faultOf(Section subnet) {
         return new ConfigFault(
                 FindingCode.SUBNET_NOT_IN_IPAM,
-                FaultPlace.of(Subnet.PATH, Printable.name(subnet.id())),
+                FaultPlace.of(Subnet.PATH, ProxmoxText.printable(subnet.id())),
                 "has no entry in the IPAM, so guests get no address from it: remove its section, and create it in Proxmox",
                 subnet.id(),
                 ConfigFiles.oneOf(Subnet.PATH, ZONES, JsonReferences.ADDRESSES));

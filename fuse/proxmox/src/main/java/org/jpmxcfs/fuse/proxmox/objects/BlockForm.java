@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
@@ -144,12 +145,12 @@ abstract class BlockForm implements FileForm {
      * read so. Its other items then keep their bytes.
      */
     private static String encodedLike(String line, List<String> earlier) {
-        String text = Names.toText(line);
+        String text = ProxmoxText.decode(line);
         boolean isLatin1 =
                 earlier.stream()
                         .filter(StoredItems::hasOtherThanAscii)
                         .findFirst()
-                        .filter(bytes -> Names.toText(bytes).equals(bytes))
+                        .filter(bytes -> !Names.isUtf8(bytes))
                         .isPresent();
         return isLatin1 && text.chars().allMatch(character -> character <= 0xff) ? text : line;
     }

@@ -4,6 +4,7 @@ import java.util.HexFormat;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 
@@ -27,7 +28,7 @@ public final class Escapes {
 
     /** The text that a part of a line stands for. */
     public static String decode(String bytes) {
-        return Names.toText(
+        return ProxmoxText.decode(
                 ESCAPE.matcher(bytes)
                         .replaceAll(escape -> {
                             char one = (char) HexFormat.fromHexDigits(escape.group(1));

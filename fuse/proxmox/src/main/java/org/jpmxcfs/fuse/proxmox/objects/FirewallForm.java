@@ -8,6 +8,7 @@ import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.FirewallLevel;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
@@ -41,9 +42,9 @@ final class FirewallForm extends BlockForm {
     Optional<ConfigObject> readHeader(String line) {
         return FirewallLine.headerIn(line.strip())
                 .map(header -> {
-                    String comment = Names.toText(FirewallLine.of(line).comment());
+                    String comment = ProxmoxText.decode(FirewallLine.of(line).comment());
                     return new ConfigObject(
-                            firewall.withSection(Names.toText(header.section())),
+                            firewall.withSection(ProxmoxText.decode(header.section())),
                             comment.isEmpty() ? Map.of() : Map.of(COMMENT, comment));
                 });
     }
@@ -77,7 +78,7 @@ final class FirewallForm extends BlockForm {
 
     @Override
     Optional<Setting> readSetting(ObjectKey key, String line) {
-        String text = Names.toText(line.strip());
+        String text = ProxmoxText.decode(line.strip());
         if (text.startsWith("#") || text.startsWith("[")) {
             return Optional.empty();
         }

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -123,12 +124,12 @@ public final class ObjectFile {
         }
         Matcher ofVnet = OF_VNET.matcher(path);
         if (ofVnet.matches()) {
-            String vnet = Names.toText(ofVnet.group(1));
+            String vnet = ProxmoxText.decode(ofVnet.group(1));
             return Optional.of(new FirewallForm(new ObjectKey(ObjectKind.VNET_FIREWALL, vnet)));
         }
         Matcher ofNode = OF_NODE.matcher(path);
         if (ofNode.matches()) {
-            String node = Names.toText(ofNode.group(1));
+            String node = ProxmoxText.decode(ofNode.group(1));
             return Optional.of(
                     ofNode.group(2).equals("config")
                             ? new OptionsForm(new ObjectKey(ObjectKind.NODE, node))
@@ -155,7 +156,7 @@ public final class ObjectFile {
 
     /** The lines that are neither blank nor part of an object: comments, and faulty lines. */
     public List<String> otherLines() {
-        return otherLines.stream().map(Names::toText).toList();
+        return otherLines.stream().map(ProxmoxText::decode).toList();
     }
 
     Optional<String> text() {

@@ -7,6 +7,7 @@ import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
@@ -62,7 +63,7 @@ final class OptionsForm extends BlockForm {
 
     @Override
     Optional<ConfigObject> readHeader(String line) {
-        return reader.headerIn(line).map(Names::toText).map(this::sectionNamed);
+        return reader.headerIn(line).map(ProxmoxText::decode).map(this::sectionNamed);
     }
 
     private ConfigObject sectionNamed(String name) {
@@ -105,7 +106,7 @@ final class OptionsForm extends BlockForm {
         if (name.equals(ConfigObject.DESCRIPTION)) {
             return new Setting(name, Escapes.decode(field.value()));
         }
-        String value = Names.toText(field.value());
+        String value = ProxmoxText.decode(field.value());
         return name.startsWith(OptionsFile.RAW_PREFIX) && !name.startsWith(ENVIRONMENT)
                 ? new Setting(ConfigObject.RAW_LINES, name + (value.isEmpty() ? ":" : ": " + value))
                 : new Setting(name, value);

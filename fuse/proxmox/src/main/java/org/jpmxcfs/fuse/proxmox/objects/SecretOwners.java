@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SecretFile;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
@@ -33,7 +34,7 @@ public final class SecretOwners {
             }
             return Optional.of(path.substring(directory.length(), path.length() - suffix.length()))
                     .filter(name -> !name.isEmpty() && !name.contains("/"))
-                    .map(name -> new ObjectKey(kind, Names.toText(name)));
+                    .map(name -> new ObjectKey(kind, ProxmoxText.decode(name)));
         }
     }
 
@@ -58,7 +59,8 @@ public final class SecretOwners {
     /** The objects that have a secret in one version of a file. */
     public static Set<ObjectKey> in(String path, Optional<byte[]> content) {
         if (path.equals(SecretFile.PASSWORDS.path())) {
-            return usersIn(SecretFile.PASSWORDS, content, name -> Names.toText(name) + LOCAL_REALM);
+            return usersIn(
+                    SecretFile.PASSWORDS, content, name -> ProxmoxText.decode(name) + LOCAL_REALM);
         }
         if (path.equals(SecretFile.SECOND_FACTORS.path())) {
             return usersIn(SecretFile.SECOND_FACTORS, content, UnaryOperator.identity());

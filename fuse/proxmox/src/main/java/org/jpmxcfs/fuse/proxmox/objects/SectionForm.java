@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -20,7 +21,7 @@ final class SectionForm extends BlockForm {
     SectionForm(String path, ObjectKind kind) {
         this.path = path;
         this.kind = kind;
-        this.prefix = kind == ObjectKind.SECTION ? Names.toText(path) + " " : "";
+        this.prefix = kind == ObjectKind.SECTION ? ProxmoxText.decode(path) + " " : "";
     }
 
     /**
@@ -54,7 +55,7 @@ final class SectionForm extends BlockForm {
         return SectionFile.headerIn(path, line.substring(start))
                 .map(header ->
                         new ConfigObject(
-                                new ObjectKey(kind, prefix + Names.toText(header.value())),
+                                new ObjectKey(kind, prefix + ProxmoxText.decode(header.value())),
                                 header.name().isEmpty()
                                         ? Map.of()
                                         : Map.of(ConfigObject.TYPE, header.name())));
@@ -78,7 +79,9 @@ final class SectionForm extends BlockForm {
     @Override
     Optional<Setting> readSetting(ObjectKey key, String line) {
         return SectionFile.propertyIn(line)
-                .map(one -> new Setting(Names.toText(one.name()), Names.toText(one.value())));
+                .map(one ->
+                        new Setting(
+                                ProxmoxText.decode(one.name()), ProxmoxText.decode(one.value())));
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.log.model.Names;
 
 /**
@@ -25,12 +26,13 @@ final class StoredItems {
         Stream.concat(lines.stream(), model.stream())
                 .filter(StoredItems::hasOtherThanAscii)
                 .flatMap(line -> ITEM.matcher(line).results())
-                .forEach(item -> bytesByText.putIfAbsent(Names.toText(item.group()), item.group()));
+                .forEach(item ->
+                        bytesByText.putIfAbsent(ProxmoxText.decode(item.group()), item.group()));
     }
 
     /** The text of a field, whose items may differ in their encoding. */
     static String decode(String field) {
-        return replaceItems(field, Names::toText);
+        return replaceItems(field, ProxmoxText::decode);
     }
 
     /** The bytes for a text. An unknown item gets UTF-8. */

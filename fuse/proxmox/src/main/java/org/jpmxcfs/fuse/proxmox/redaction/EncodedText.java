@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.log.model.Names;
 
 /**
@@ -36,7 +37,7 @@ final class EncodedText {
                         .max(Comparator.comparingInt(String::length))
                         .orElse("");
         String forms =
-                Names.toText(text)
+                ProxmoxText.decode(text)
                         .codePoints()
                         .mapToObj(EncodedText::formsOf)
                         .collect(Collectors.joining());

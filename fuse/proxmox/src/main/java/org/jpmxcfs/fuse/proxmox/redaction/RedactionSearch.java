@@ -331,7 +331,7 @@ public final class RedactionSearch {
         return new Redaction(
                 Redaction.FORMAT,
                 UUID.randomUUID().toString(),
-                Names.toText(path),
+                Redaction.storedPath(path),
                 user,
                 node,
                 System.currentTimeMillis(),

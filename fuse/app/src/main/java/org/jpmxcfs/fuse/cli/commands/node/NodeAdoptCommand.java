@@ -26,6 +26,7 @@ import org.jpmxcfs.fuse.data.NodeRecord.Adoption;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
@@ -188,10 +189,10 @@ final class NodeAdoptCommand extends PrintingCommand {
             return new AdoptedFacts(
                     guest.id(),
                     guest.formerPath().id(),
-                    Names.toText(guest.config().name()),
+                    ProxmoxText.decode(guest.config().name()),
                     adopted.state().name().toLowerCase(Locale.ROOT),
                     Names.toText(adopted.path().toString()),
-                    guest.disks().stream().map(Names::toText).toList());
+                    guest.disks().stream().map(ProxmoxText::decode).toList());
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.files.NodeLinks;
 import org.jpmxcfs.log.model.Limits;
-import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -43,7 +43,7 @@ record BaselineDirectory(SortedMap<String, byte[]> files, Set<String> links, Lis
 
     /** The content of one file in a directory; null if there is no such plain file. */
     static byte[] contentOf(Path directory, String path) throws IOException {
-        Path file = directory.resolve(Names.toText(path));
+        Path file = directory.resolve(DiskNames.toPath(path));
         return Files.isRegularFile(file) && Files.size(file) <= Limits.FILE_BYTES_MAX
                 ? Files.readAllBytes(file)
                 : null;
@@ -109,7 +109,7 @@ record BaselineDirectory(SortedMap<String, byte[]> files, Set<String> links, Lis
         }
 
         private String pathOf(Path file) {
-            return Names.ofText(shown(file));
+            return DiskNames.ofPath(root.relativize(file));
         }
 
         private String shown(Path file) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SecretFile;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
@@ -168,7 +169,8 @@ public final class FileReversal {
         if (!merge.conflicts().isEmpty()) {
             throw new ConflictException(
                     "the secret of %s in %s was changed again"
-                            .formatted(Printable.name(merge.conflicts().get(0)), file.path()));
+                            .formatted(
+                                    ProxmoxText.printable(merge.conflicts().get(0)), file.path()));
         }
         return Reversal.of(
                 merge.items().equals(present.get())
@@ -207,7 +209,7 @@ public final class FileReversal {
     private static String shown(LineMerge merge) {
         return merge.conflicts().stream()
                 .limit(CONFLICTS_NAMED)
-                .map(line -> Printable.line(Names.toText(SecretSettings.masked(line).strip())))
+                .map(line -> ProxmoxText.printable(SecretSettings.masked(line).strip()))
                 .collect(joining(" | "));
     }
 

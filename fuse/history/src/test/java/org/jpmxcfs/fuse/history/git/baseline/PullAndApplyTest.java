@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,6 +64,26 @@ class PullAndApplyTest {
         assertEquals(Set.of(LINES), clone.apply());
         assertEquals("A\nb\nc\nD\n", inTree(LINES));
         assertEquals("fr\n", clone.read(FILE));
+    }
+
+    @Test
+    void shouldKeepANameInLatin1ApartFromTheSameInUtf8() throws IOException {
+        String latin1 = "caf\u00e9.cfg";
+        String utf8 = Names.ofText(latin1);
+        save(latin1, "a\nb\nc\nd\n");
+        save(utf8, "other\n");
+        assertEquals(NONE, clone.pull());
+        Files.writeString(clone.directory.resolve(DiskNames.toPath(latin1)), "A\nb\nc\nd\n");
+        assertEquals(Set.of(latin1), clone.apply());
+        save(latin1, "A\nb\nc\nD\n");
+        Files.writeString(clone.directory.resolve(DiskNames.toPath(latin1)), "a\nb\nc\nd\n");
+
+        assertEquals(NONE, clone.pull());
+
+        assertEquals(Set.of(latin1), clone.apply());
+        assertEquals("a\nb\nc\nD\n", inTree(latin1));
+        assertEquals("other\n", inTree(utf8));
+        assertEquals("other\n", clone.read("caf\u00e9.cfg"));
     }
 
     @Test
