@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,9 +121,9 @@ class ClusterJoinTest {
         String token = token("node2", Certificates.fingerprint(member.link().authority()));
 
         // when
-        // As the > of PowerShell saves it.
+        // As editors of Windows save it.
         String saved = "\ufeff" + token + "\r\n";
-        Path file = Files.write(dir.resolve("token"), saved.getBytes(StandardCharsets.UTF_16LE));
+        Path file = Files.writeString(dir.resolve("token"), saved);
         CommandRun joined =
                 join("node2", "--token-file=" + file, "--address=10.0.0.2", "--port=6000", "--yes");
         CommandRun again =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -15,6 +16,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +37,7 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.transport.pki.CmsWriter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -624,6 +627,30 @@ class NodeCommandTest {
 
         requireRefusal(reason, backUpWith("--to=" + passphrase, "--unencrypted"));
         requireRefusal(reason, CommandRun.on(data(old), "pull", passphrase.toString()));
+    }
+
+    /** Without a byte order mark, the last release took the zero bytes into the passphrase. */
+    @Test
+    void shouldTakeAPassphraseInUtf16OnlyForTheBackupThatHasIt() throws Exception {
+        // given
+        change(old, GUEST, "memory: 1024");
+        requireSuccess(backUpWith(archive.toString(), "--passphrase-file=" + passphrase));
+        Path file = Files.writeString(dir.resolve("utf16"), "pw\r\n", StandardCharsets.UTF_16LE);
+        String option = "--passphrase-file=" + file;
+        Path plain = dir.resolve("plain.tar.gz");
+        requireSuccess(backUpWith(plain.toString(), "--unencrypted"));
+        CmsWriter writer = new CmsWriter(new SecureRandom());
+        writer.addPassphrase("p\0w\0".toCharArray());
+        Path withZeros = dir.resolve("zeros.cms");
+        try (OutputStream target = Files.newOutputStream(withZeros);
+                OutputStream encrypted = writer.open(target)) {
+            Files.copy(plain, encrypted);
+        }
+
+        // then
+        requireSuccess(run("node", "show", withZeros.toString(), option, "--root=" + fresh));
+        requireRefusal("UTF-16", run("node", "show", archive + "", option, "--root=" + fresh));
+        requireRefusal("UTF-16", backUpWith(dir.resolve("new.cms").toString(), option));
     }
 
     @Test

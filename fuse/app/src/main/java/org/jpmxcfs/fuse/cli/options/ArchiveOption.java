@@ -36,7 +36,9 @@ public final class ArchiveOption {
 
     /** Opens it; asks for a passphrase if it needs one. */
     public ArchiveReader open() throws IOException {
-        Optional<CmsReader> recipient = given();
+        Optional<char[]> given = key == null ? passphrase.givenToOpen() : Optional.empty();
+        Optional<CmsReader> recipient =
+                key == null ? given.map(CmsReader::withPassphrase) : Optional.of(withKey());
         boolean isStream = file.equals(STANDARD_STREAM);
         String origin = isStream ? "standard input" : file.toString();
         InputStream archive =
@@ -52,16 +54,17 @@ public final class ArchiveOption {
                         origin + " is encrypted: give --key=FILE or --passphrase-file=FILE");
             }
         }
-        return ArchiveReader.open(origin, archive, recipient);
+        try {
+            return ArchiveReader.open(origin, archive, recipient);
+        } catch (UserException failed) {
+            passphrase.requireText(given);
+            throw failed;
+        }
     }
 
-    private Optional<CmsReader> given() throws IOException {
-        if (key == null) {
-            return passphrase.given().map(CmsReader::withPassphrase);
-        }
+    private CmsReader withKey() throws IOException {
         try {
-            return Optional.of(
-                    CmsReader.withPrivateKey(Pem.rsaKey(key.toString(), Files.readString(key))));
+            return CmsReader.withPrivateKey(Pem.rsaKey(key.toString(), Files.readString(key)));
         } catch (PkiException e) {
             throw new UserException(
                     e.getMessage() + "; 'openssl pkey -in FILE' writes a key as it is needed here",

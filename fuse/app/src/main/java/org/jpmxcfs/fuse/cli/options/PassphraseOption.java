@@ -26,16 +26,30 @@ public final class PassphraseOption {
 
     /** The passphrase of the file, otherwise that of the environment. */
     public Optional<char[]> given() throws IOException {
+        Optional<char[]> given = givenToOpen();
+        requireText(given);
+        return given;
+    }
+
+    /** Like {@link #given}, but also with zero bytes, which an existing backup may have. */
+    Optional<char[]> givenToOpen() throws IOException {
         if (file == null) {
             return Optional.ofNullable(System.getenv(VARIABLE))
                     .filter(text -> !text.isEmpty())
                     .map(String::toCharArray);
         }
-        String line = SavedText.firstLine(file);
+        String line = SavedText.unchecked(file).lines().findFirst().orElse("");
         if (line.isEmpty()) {
             throw new UserException(file + ": the first line is empty; write the passphrase there");
         }
         return Optional.of(line.toCharArray());
+    }
+
+    /** Refuses a result of {@link #givenToOpen} that comes from a file in UTF-16. */
+    void requireText(Optional<char[]> given) throws UserException {
+        if (file != null && given.isPresent()) {
+            SavedText.requireNoZeros(file, new String(given.get()));
+        }
     }
 
     /** Asks for a passphrase, a new one twice; empty if there is no terminal. */

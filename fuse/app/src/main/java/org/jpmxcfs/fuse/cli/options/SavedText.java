@@ -1,15 +1,13 @@
 package org.jpmxcfs.fuse.cli.options;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 
-/** A file with a password or a token, as people and Windows save it. */
+/** A file with a password or a token, in UTF-8. */
 public final class SavedText {
     /** Stands for standard input. */
     public static final Path STANDARD_INPUT = Path.of("-");
@@ -31,34 +29,35 @@ public final class SavedText {
         return new String(typed.get());
     }
 
-    /** Reads a password, which is the first line. */
-    public static String firstLine(Path file) throws IOException {
-        return of(file).lines().findFirst().orElse("");
-    }
-
     /** Reads all of it; refuses other encodings, as a wrong character would be noticed late. */
     public static String of(Path file) throws IOException {
+        String text = unchecked(file);
+        requireNoZeros(file, text);
+        return text;
+    }
+
+    /** Reads it without {@link #requireNoZeros}. A byte order mark is no part of the text. */
+    static String unchecked(Path file) throws IOException {
         // Not /dev/stdin: ssh gives a command a socket, which cannot be opened by a path.
         byte[] bytes =
                 file.equals(STANDARD_INPUT)
                         ? System.in.readNBytes(BYTES_MAX)
                         : Files.readAllBytes(file);
-        try {
-            return decoded(bytes);
-        } catch (CharacterCodingException unknown) {
-            throw new UserException(file + " is not in UTF-8: save it as UTF-8", unknown);
+        return Names.toExactText(Names.ofBytes(bytes))
+                .orElseThrow(() -> notUtf8(file))
+                .replaceFirst("^\ufeff", "");
+    }
+
+    /** UTF-16 without a byte order mark can be valid UTF-8, but it has zero bytes. */
+    static void requireNoZeros(Path file, String text) throws UserException {
+        if (text.indexOf('\0') >= 0) {
+            throw notUtf8(file);
         }
     }
 
-    private static String decoded(byte[] bytes) throws CharacterCodingException {
-        boolean isUtf16 =
-                bytes.length > 1
-                        && (bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff
-                                || bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe);
-        return (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                .newDecoder()
-                .decode(ByteBuffer.wrap(bytes))
-                .toString()
-                .replaceFirst("^\ufeff", "");
+    private static UserException notUtf8(Path file) {
+        return new UserException(
+                "%s is not text in UTF-8, but maybe in UTF-16 or Latin-1: save it as UTF-8"
+                        .formatted(file.equals(STANDARD_INPUT) ? "standard input" : file));
     }
 }

@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SavedTextTest {
     @TempDir Path dir;
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,''", "UTF-8,\ufeff", "UTF-16BE,\ufeff", "UTF-16LE,\ufeff"})
-    void shouldReadWhatEditorsSave(String encoding, String mark) throws Exception {
-        Path file = dir.resolve("password");
-        Files.write(file, (mark + "geh\u00e4im \r\nmore\r\n").getBytes(Charset.forName(encoding)));
+    @ValueSource(strings = {"", "\ufeff"})
+    void shouldLeaveOutAByteOrderMark(String mark) throws Exception {
+        Path file = Files.writeString(dir.resolve("password"), mark + "geh\u00e4im \r\n");
 
-        assertEquals("geh\u00e4im ", SavedText.firstLine(file));
+        assertEquals("geh\u00e4im \r\n", SavedText.of(file));
     }
 
     /** A token that was copied from a terminal has several lines. */
@@ -41,17 +41,27 @@ class SavedTextTest {
         InputStream usual = System.in;
         System.setIn(new ByteArrayInputStream("secret\nmore\n".getBytes(StandardCharsets.UTF_8)));
         try {
-            assertEquals("secret", SavedText.firstLine(Path.of("-")));
+            assertEquals("secret\nmore\n", SavedText.of(Path.of("-")));
         } finally {
             System.setIn(usual);
         }
     }
 
-    @Test
-    void shouldRefuseAnotherEncoding() throws Exception {
-        Path file = dir.resolve("password");
-        Files.write(file, "geh\u00e4im".getBytes(Charset.forName("windows-1252")));
+    @ParameterizedTest
+    @CsvSource({
+        "windows-1252,geh\u00e4im",
+        "UTF-16LE,\ufeffsecret",
+        "UTF-16BE,\ufeffsecret",
+        "UTF-16LE,secret",
+        "UTF-16BE,secret"
+    })
+    void shouldRefuseAnotherEncoding(String encoding, String text) throws Exception {
+        Path file = Files.write(dir.resolve("password"), text.getBytes(Charset.forName(encoding)));
 
-        assertThrows(UserException.class, () -> SavedText.firstLine(file));
+        UserException refusal = assertThrows(UserException.class, () -> SavedText.of(file));
+
+        assertEquals(
+                file + " is not text in UTF-8, but maybe in UTF-16 or Latin-1: save it as UTF-8",
+                refusal.getMessage());
     }
 }
