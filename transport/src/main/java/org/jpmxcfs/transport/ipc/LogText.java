@@ -1,8 +1,7 @@
 package org.jpmxcfs.transport.ipc;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.log.model.Limits;
@@ -16,7 +15,7 @@ import org.jpmxcfs.log.model.Names;
  */
 public final class LogText {
     private static final int DELETE = 127;
-    private static final int ESCAPE_LENGTH = 6; // a backslash, u and four digits
+    private static final Pattern ESCAPE = Pattern.compile("\\\\u(\\p{XDigit}{4})");
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]"); // or DELETE
 
     private LogText() {}
@@ -37,40 +36,13 @@ public final class LogText {
      * expect the character back. Any other backslash is kept.
      */
     public static String decode(String text) {
-        int escape = text.indexOf("\\u");
-        if (escape < 0) {
-            return text;
+        if (!text.contains("\\u")) {
+            return text; // as nearly all lines of each read of the log
         }
-        StringBuilder decoded = new StringBuilder(text.length());
-        int from = 0;
-        while (escape >= 0) {
-            int code = code(text, escape);
-            decoded.append(text, from, escape);
-            if (code >= 0) {
-                decoded.append((char) code);
-                from = escape + ESCAPE_LENGTH;
-            } else {
-                decoded.append('\\');
-                from = escape + 1;
-            }
-            escape = text.indexOf("\\u", from);
-        }
-        return decoded.append(text, from, text.length()).toString();
-    }
-
-    private static int code(String text, int escape) {
-        if (escape + ESCAPE_LENGTH > text.length()) {
-            return -1;
-        }
-        int code = 0;
-        for (int i = escape + 2; i < escape + ESCAPE_LENGTH; i++) {
-            int digit = Character.digit(text.charAt(i), 16);
-            if (digit < 0) {
-                return -1;
-            }
-            code = code << 4 | digit;
-        }
-        return code;
+        return ESCAPE.matcher(text)
+                .replaceAll(escape ->
+                        Matcher.quoteReplacement(
+                                Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
     }
 
     private static String printable(String bytes, int charactersMax) {
@@ -98,13 +70,6 @@ public final class LogText {
     }
 
     private static String utf8OrQuestionMarks(String bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(Names.toBytes(bytes)))
-                    .toString();
-        } catch (CharacterCodingException notUtf8) {
-            return NOT_ASCII.matcher(bytes).replaceAll("?");
-        }
+        return Names.toExactText(bytes).orElseGet(() -> NOT_ASCII.matcher(bytes).replaceAll("?"));
     }
 }
