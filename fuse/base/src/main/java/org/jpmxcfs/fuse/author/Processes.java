@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
+import org.jpmxcfs.fuse.machine.ProcessArguments;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
@@ -243,12 +244,9 @@ public final class Processes implements Authors, AutoCloseable {
             int nameEnd = stat.lastIndexOf(')');
             String[] fields = stat.substring(nameEnd + 2).split(" ", START_FIELD + 2);
             if (stat.startsWith(WorkerTask.TITLE, stat.indexOf('(') + 1)) {
-                Path commandLine = directory.resolve("cmdline");
-                String title = Files.readString(commandLine, StandardCharsets.ISO_8859_1);
-                int end = title.indexOf('\0');
                 Optional<WorkerTask> task =
                         WorkerTask.of(
-                                end < 0 ? title : title.substring(0, end),
+                                ProcessArguments.of(pid).get(0),
                                 pid,
                                 Long.parseLong(fields[START_FIELD]),
                                 Integer.parseInt(fields[PARENT_FIELD]));

@@ -1,11 +1,11 @@
 package org.jpmxcfs.fuse.machine.systemd;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.machine.ProcessArguments;
+import org.jpmxcfs.log.model.Names;
 
 /**
  * Where a process of jpmxcfs was started from, and its version. The launcher puts both on the
@@ -16,9 +16,7 @@ public record RunningProgram(Installation installation, String version) {
     public static Optional<RunningProgram> of(long pid) {
         List<String> arguments;
         try {
-            byte[] line = Files.readAllBytes(Path.of("/proc/" + pid + "/cmdline"));
-            arguments =
-                    new String(line, StandardCharsets.UTF_8).replace('\0', '\n').lines().toList();
+            arguments = ProcessArguments.of(pid).stream().map(Names::toText).toList();
         } catch (IOException unknown) {
             return Optional.empty();
         }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,12 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.machine.DaemonUser;
 import org.jpmxcfs.fuse.machine.DemoDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.ProcessArguments;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.RaftStatus;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
@@ -234,12 +237,11 @@ final class DemoCluster {
     }
 
     private boolean isStartedFor(String node, ProcessHandle process) {
-        Path commandLine = Path.of("/proc", Long.toString(process.pid()), "cmdline");
+        List<String> options =
+                List.of(Names.ofText(dataDirOption(node)), Names.ofText(runDirOption()));
         try {
             return Processes.sharesMounts(process.pid())
-                    && new String(Files.readAllBytes(commandLine), StandardCharsets.UTF_8)
-                            .contains(
-                                    String.join("\0", "", dataDirOption(node), runDirOption(), ""));
+                    && Collections.indexOfSubList(ProcessArguments.of(process.pid()), options) >= 0;
         } catch (IOException ended) {
             return false;
         }
