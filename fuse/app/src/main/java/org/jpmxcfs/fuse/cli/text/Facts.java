@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.past.DurationText;
+import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.status.Measured;
 import org.jpmxcfs.fuse.status.Quantity;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -32,9 +33,6 @@ public final class Facts {
 
     /** A SHA-256; its first digits are enough to compare two in a table. */
     private static final Pattern HASH = Pattern.compile("([0-9a-f]{12})[0-9a-f]{52}");
-
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
 
     private static final DateTimeFormatter JSON_TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
@@ -116,7 +114,7 @@ public final class Facts {
     }
 
     public static String time(Instant time) {
-        return TIME.format(time.atZone(ZoneId.systemDefault()));
+        return TimeText.local(time.toEpochMilli(), ZoneId.systemDefault());
     }
 
     public static String timeOfMillis(long millis) {

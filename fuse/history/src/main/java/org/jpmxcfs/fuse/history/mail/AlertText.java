@@ -1,14 +1,11 @@
 package org.jpmxcfs.fuse.history.mail;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +21,7 @@ import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.past.DurationText;
+import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.past.UnrecordedPeriod;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -38,9 +36,6 @@ final class AlertText {
 
     private static final int LINES_MAX = 200;
     private static final String NO_DIFFERENCE = "no setting differs";
-
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
     private final String node;
     private final Set<ChangeMark> wanted;
@@ -60,9 +55,7 @@ final class AlertText {
         this.zone = zone;
         this.changeLines =
                 new ChangeLines(
-                        LINES_MAX,
-                        millis -> TIME.format(Instant.ofEpochMilli(millis).atZone(zone)),
-                        this::authorWithOrigin);
+                        LINES_MAX, millis -> TimeText.local(millis, zone), this::authorWithOrigin);
     }
 
     /** Adds what a batch has for an alert. */
@@ -84,7 +77,7 @@ final class AlertText {
 
     /** Adds a gap of the cluster log, with the text of its line. */
     void addLogGap(long timeMillis, String text) {
-        String time = TIME.format(Instant.ofEpochMilli(timeMillis).atZone(zone));
+        String time = TimeText.local(timeMillis, zone);
         hasLogGap = true;
         gaps.add("cluster log at %s: %s".formatted(time, Printable.line(text)));
     }
