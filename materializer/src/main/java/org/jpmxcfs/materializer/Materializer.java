@@ -19,6 +19,7 @@ import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only one thread at a time may call {@link #apply}; any thread may call the other methods.
  */
-public final class Materializer implements AutoCloseable {
+public final class Materializer implements BackgroundSync, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Materializer.class);
     private static final Cleaner CLEANER = Cleaner.create();
 
@@ -416,8 +417,8 @@ public final class Materializer implements AutoCloseable {
         flushing.askToStop();
     }
 
-    /** Ends the flushes in the background, and waits for one that is under way. */
-    public void stopFlushing() {
+    @Override
+    public void stopSyncing() {
         flushing.stopWithoutLimit();
     }
 

@@ -142,7 +142,7 @@ final class PowerCutRun {
             }
             case 12 -> restart();
             case 13 -> {
-                journal.leave();
+                journal.handOver();
                 restart();
             }
             case 0, 9 -> {

@@ -28,6 +28,7 @@ import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.chronicle.SegmentLifecycle.Beginning;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.DirtyPages;
 import org.jpmxcfs.log.util.DiskSpace;
@@ -60,7 +61,7 @@ import org.slf4j.LoggerFactory;
  *       of its attempts to begin a segment succeeds; see {@link #requireWritable}.
  * </ul>
  */
-public final class ChronicleJournal implements Journal {
+public final class ChronicleJournal implements Journal, BackgroundSync {
     private static final Logger LOG = LoggerFactory.getLogger(ChronicleJournal.class);
     private static final Duration RESUMED_WITHIN = Duration.ofSeconds(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -96,7 +97,7 @@ public final class ChronicleJournal implements Journal {
     private volatile long refusedBytes;
     private volatile boolean isSuspended;
     private volatile String obstacle = ""; // why deleted files are not restored, if that is known
-    private JournalException leaving; // null before leave; guarded by writing
+    private JournalException leaving; // null before handOver; guarded by writing
     private volatile boolean isClosed;
 
     private ChronicleJournal(
@@ -134,9 +135,9 @@ public final class ChronicleJournal implements Journal {
 
     /**
      * As {@link #open}, but continues the newest segment if its writer was killed or has
-     * {@linkplain #leave left} since the machine's boot, and had met no disk error. That needs no
-     * sync, whereas a new segment needs three. The directory must be as that writer left it, and
-     * not an older copy.
+     * {@linkplain #handOver handed over} since the machine's boot, and had met no disk error. That
+     * needs no sync, whereas a new segment needs three. The directory must be as that writer left
+     * it, and not an older copy.
      */
     public static ChronicleJournal resume(JournalConfig config, InstantSource clock)
             throws JournalException {
@@ -779,13 +780,13 @@ public final class ChronicleJournal implements Journal {
     // --- closing --------------------------------------------------------------------------------
 
     /**
-     * Ends the syncs in the background and the probes of the disk, waits for any sync that is under
-     * way, and syncs the last entries if the disk has been quick. This may take as long as the disk
-     * stalls, so call it while clients are still served, shortly before {@link #leave}.
+     * Also ends the probes of the disk, and syncs the last entries if the disk has been quick. Call
+     * it before {@link #handOver}.
      */
+    @Override
     public void stopSyncing() throws JournalException {
         retries.stopWithoutLimit();
-        lifecycle.stopProbing();
+        lifecycle.stopSyncing();
         sync.stop();
         boolean isBusy;
         synchronized (writing) {
@@ -802,7 +803,7 @@ public final class ChronicleJournal implements Journal {
      * syncs first thing. Entries can still be appended, but whatever needs a sync is refused as
      * {@code UNAVAILABLE}.
      */
-    public void leave() throws JournalException {
+    public void handOver() throws JournalException {
         synchronized (writing) {
             leaving =
                     new JournalException(
@@ -813,6 +814,13 @@ public final class ChronicleJournal implements Journal {
             if (endsWithBallot) {
                 saveCommitted(committedIndex); // shows the successor that the ballot is synced
             }
+        }
+    }
+
+    /** Whether {@link #handOver} was called, so that this process must begin no sync. */
+    public boolean isHandedOver() {
+        synchronized (writing) {
+            return leaving != null;
         }
     }
 

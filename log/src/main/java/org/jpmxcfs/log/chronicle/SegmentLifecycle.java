@@ -316,7 +316,7 @@ final class SegmentLifecycle {
     }
 
     /** Waits for a running probe of the disk, which counts as slow from now on. Any thread. */
-    void stopProbing() {
+    void stopSyncing() {
         probe.stop();
     }
 

@@ -110,7 +110,7 @@ class ResumeTest {
     @Test
     void shouldNotSyncAVoteAgainAfterItsWriterHasLeft() throws IOException {
         killed.saveBallot(new Ballot(2, 1));
-        killed.leave();
+        killed.handOver();
 
         try (ChronicleJournal journal = resume("boot-1")) {
             assertEquals(new Ballot(2, 1), journal.ballot());
@@ -127,7 +127,7 @@ class ResumeTest {
         killed.endSegment();
 
         // when
-        killed.leave();
+        killed.handOver();
         Samples.append(killed, 1);
 
         // then

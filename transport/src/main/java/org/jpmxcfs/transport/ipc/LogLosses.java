@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * creates and deletes the file, because no client may wait for the disk. The file therefore follows
  * the state with a short delay.
  */
-public final class LogLosses {
+public final class LogLosses implements BackgroundSync {
     private static final Logger LOG = LoggerFactory.getLogger(LogLosses.class);
     private static final long CLOSE_MILLIS = 1_000;
 
@@ -140,10 +141,8 @@ public final class LogLosses {
         }
     }
 
-    /**
-     * Waits for a running sync of the file, and creates the file without one from now on. For a
-     * restart within one boot, since a process cannot end during a sync.
-     */
+    /** The file is still created afterwards, which suffices for a restart within one boot. */
+    @Override
     public void stopSyncing() {
         storing.lock();
         try {

@@ -28,6 +28,7 @@ import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.audit.ChainHead;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Plural;
@@ -49,7 +50,7 @@ import tools.jackson.databind.node.ObjectNode;
  * hashes with the other nodes each minute. Once an hour it stores their hashes, and logs its own
  * for a log server. It also carries out the {@link Redactions} of the tree.
  */
-public final class AuditTrail implements TreeListener, AutoCloseable {
+public final class AuditTrail implements TreeListener, BackgroundSync, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
     private static final String SERVICE_KEY = StatusEntries.OWN_PREFIX + "audit";
 
@@ -474,14 +475,10 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                 || (!hash.ofObserver() && hash.head().journal().equals(journal.id()));
     }
 
-    /** Prepares a restart without {@link #close}. The next daemon continues the chain. */
-    public void leave() {
-        Node served = node;
-        if (served != null && served.relay().isPresent()) {
-            task.stop(); // it may wait for a frozen pmxcfs, and no client waits for an observer
-        } else {
-            task.stopWithoutLimit(); // the process could not end during its sync
-        }
+    /** The next daemon continues the chain, and gets the newest hashes of other nodes. */
+    @Override
+    public void stopSyncing() {
+        task.stopWithoutLimit();
         KnownHashes present = known;
         try {
             if (present != null && !present.all().isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Plural;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>After each sync of the journal, the newest segment and the database are compared with what
  * their paths lead to. All files are compared every 20 s, and once more when the node stops.
  */
-public final class DataDirectoryWatch implements AutoCloseable {
+public final class DataDirectoryWatch implements BackgroundSync, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryWatch.class);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -151,6 +152,15 @@ public final class DataDirectoryWatch implements AutoCloseable {
                         .formatted(data, lost, history.orElse(""))
                         .strip();
         LOG.warn(restored);
+    }
+
+    /**
+     * Restores now what is missing. The watch goes on, and syncs only if files are deleted later:
+     * the tree matters more than the wait.
+     */
+    @Override
+    public void stopSyncing() {
+        task.attempt();
     }
 
     @Override

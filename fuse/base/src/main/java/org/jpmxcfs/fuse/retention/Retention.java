@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.data.StoredLimits;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.materializer.Materializer;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@link RetentionPlan} says what to delete, {@link BaseKeeper} advances the base first, and
  * {@link FullDisk} makes space for a write that has found none. {@link LiveRepair} bridges damage.
  */
-public final class Retention implements AutoCloseable {
+public final class Retention implements BackgroundSync, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
     private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -470,8 +471,8 @@ public final class Retention implements AutoCloseable {
         return isBlocked ? readerProcess().map(Retention::remedy).orElse("") : "";
     }
 
-    /** Unlike {@link #close}, waits for the thread however long its present sync takes. */
-    public void leave() {
+    @Override
+    public void stopSyncing() {
         task.stopWithoutLimit();
         base.close();
     }

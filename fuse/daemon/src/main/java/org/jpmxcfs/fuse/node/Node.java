@@ -112,7 +112,7 @@ public final class Node extends NodePart implements Mounted {
                 started(
                         new NodeServices(
                                 config, startMillis, storage, engine, processes, this::note));
-        services.start(mount, () -> prepareRestart(storage));
+        services.start(mount, this::prepareRestart);
         // Work that reads the journal must not delay clients: it begins after the mount and ends
         // before it.
         started(storage.retention()).start();
@@ -159,11 +159,12 @@ public final class Node extends NodePart implements Mounted {
     }
 
     /** Waits for the syncs of an election and of the background while clients are still served. */
-    private void prepareRestart(NodeStorage storage) {
+    private void prepareRestart() {
         if (isRestart) {
             isAwaitingSyncs = true;
-            engine.prepareLeave();
-            storage.prepareLeave();
+            stopSyncing();
+            // Last, because a backup soon evicts them again.
+            StartFiles.readIntoCache(config.data(), config.machine().stateDir());
             isAwaitingSyncs = false;
         }
     }
@@ -178,8 +179,8 @@ public final class Node extends NodePart implements Mounted {
         if (isRestart
                 && (mount.filter(NodeMount::isHandedOver).isPresent()
                         || ServiceJobs.isRestarting())) {
-            storage.leave(); // first, so that the engine can begin no sync
-            engine.leave();
+            storage.handOver(); // first, so that the engine can begin no sync
+            engine.close();
             mount.ifPresent(NodeMount::close);
             Libc.exit(0);
         }

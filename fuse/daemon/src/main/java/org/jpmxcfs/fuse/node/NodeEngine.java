@@ -84,7 +84,7 @@ final class NodeEngine extends NodePart
     private final Optional<AuditTrail.Relay> relay;
     private final ReplaceableSequencer sequencer;
     private final Optional<NodeMetrics> metrics;
-    private final LogLosses losses;
+
     private final LogOutbox outbox;
     private final BackgroundTask clusterId =
             new BackgroundTask(
@@ -98,7 +98,6 @@ final class NodeEngine extends NodePart
     private final Object restoring = new Object(); // its files, while it is a member
     private volatile Ordering ordering;
     private volatile Runnable beforeNextEngine = () -> {};
-    private volatile boolean isLeaving;
 
     /** It takes no changes before {@link #begin}. */
     NodeEngine(NodeConfig config, NodeStorage storage, Consumer<String> notices)
@@ -112,7 +111,8 @@ final class NodeEngine extends NodePart
         entries = new StatusEntries(nodeName(), () -> System.nanoTime() / NANOS_PER_SECOND);
         pmxcfs = new PmxcfsCalls(config.place());
         ordering = newOrdering(mode, member);
-        started(this::stopOrdering);
+        started(() -> ordering.close()); // whichever is in use by then
+        register(() -> ordering.stopSyncing());
         relay =
                 ordering instanceof ObservedNode observer
                         ? Optional.of(
@@ -128,7 +128,8 @@ final class NodeEngine extends NodePart
                                         storage.materializer()))
                         : Optional.empty();
         metrics.ifPresent(counted -> sequencer.onSubmit(counted::count));
-        losses = logLosses();
+        LogLosses losses = logLosses();
+        register(losses);
         outbox = started(new LogOutbox(sequencer, losses));
     }
 
@@ -231,26 +232,6 @@ final class NodeEngine extends NodePart
                                                 + " 'ADDRESS {}' to /etc/hosts",
                                         nodeName(),
                                         nodeName()));
-    }
-
-    /** Does what needs syncs before {@link #leave}, while clients are still served. */
-    void prepareLeave() {
-        ordering.prepareLeave();
-        losses.stopSyncing();
-    }
-
-    /** Stops as {@link #close} does, for a process that then ends as if it were killed. */
-    void leave() {
-        isLeaving = true;
-        close();
-    }
-
-    private void stopOrdering() {
-        if (isLeaving) {
-            ordering.leave();
-        } else {
-            ordering.close();
-        }
     }
 
     // --- for the other parts --------------------------------------------------------------------

@@ -175,7 +175,7 @@ final class NodeMount implements AutoCloseable {
             isEnding = true;
             isHandedOver = handover.end(mount, storage::isWaitingForDisk);
             if (isHandedOver) {
-                storage.leave();
+                storage.handOver();
             }
         };
     }

@@ -337,23 +337,6 @@ final class NodeStorage extends NodePart {
         tree().listeners().add(audit.start(node));
     }
 
-    /**
-     * Ends the syncs in the background, since a process cannot end during one, and reads what the
-     * next daemon needs.
-     */
-    void prepareLeave() {
-        materializer.stopFlushing();
-        audit.leave();
-        retention.leave();
-        try {
-            journal.stopSyncing();
-        } catch (JournalException e) {
-            LOG.warn("while stopping: {}", e.getMessage());
-        }
-        // Last, because a backup soon evicts them again.
-        StartFiles.readIntoCache(config.data(), config.machine().stateDir());
-    }
-
     /** Whether a change or a sync of the journal is waiting for the disk. */
     boolean isWaitingForDisk() {
         return journal.runningSyncMillis() > 0 || journal.runningAppendMillis() > 0;
@@ -363,9 +346,9 @@ final class NodeStorage extends NodePart {
      * Prepares the end of the process without {@link #close}; the next daemon resumes. The journal
      * begins no further sync.
      */
-    void leave() {
+    void handOver() {
         try {
-            journal.leave();
+            journal.handOver();
         } catch (JournalException e) {
             LOG.warn("while stopping: {}", e.getMessage());
         }

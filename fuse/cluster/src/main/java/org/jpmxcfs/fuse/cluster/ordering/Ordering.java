@@ -6,13 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 
 /** Where a node's changes get their order: from itself, or from the cluster that it is in. */
-public interface Ordering extends AutoCloseable {
+public interface Ordering extends BackgroundSync, AutoCloseable {
     /** The order; takes changes after {@link #begin} at the earliest. */
     Sequencer sequencer();
 
@@ -112,15 +113,14 @@ public interface Ordering extends AutoCloseable {
 
     OrderStatus status();
 
-    /** Passes on a role of this node that others depend on, while it still serves its clients. */
-    default void prepareLeave() {}
+    /** Passes on a role that others depend on, since an election needs syncs. */
+    @Override
+    default void stopSyncing() {}
 
-    /** As {@link #close}, for a process that then ends as if it were killed: it syncs nothing. */
-    default void leave() {
-        close();
-    }
-
-    /** Stops within some seconds, unless a write to the disk takes longer. */
+    /**
+     * Stops within some seconds, unless a write to the disk takes longer. It syncs nothing if the
+     * journal was handed over.
+     */
     @Override
     void close();
 }

@@ -235,18 +235,7 @@ public final class ClusterMember extends ClusterOrdering {
     }
 
     @Override
-    public void close() {
-        leave();
-        try {
-            journal.sync(journal.lastIndex()); // a power failure must not take it behind the record
-            rollback.stopped();
-        } catch (JournalException e) {
-            LOG.debug("the next start takes this stop for a kill", e);
-        }
-    }
-
-    @Override
-    public void prepareLeave() {
+    public void stopSyncing() {
         // Where the cluster has decided to use another engine, this one needs no further leader.
         if (links != null && !materializer.tree().isSealed()) {
             sequencer.transferLeadership();
@@ -255,17 +244,26 @@ public final class ClusterMember extends ClusterOrdering {
 
     /** Hands leadership over where possible, then stops; waits for a write that is under way. */
     @Override
-    public void leave() {
+    public void close() {
         materializer.tree().listeners().remove(config);
         enrolment.shutdownNow();
         watch.close();
-        prepareLeave();
+        stopSyncing();
         sequencer.close();
         if (links != null) {
             exchange.publishNewQuorum(); // or the others would take the stop for a stall
             links.close();
         }
         loop.close();
+        if (journal.isHandedOver()) {
+            return;
+        }
+        try {
+            journal.sync(journal.lastIndex()); // a power failure must not take it behind the record
+            rollback.stopped();
+        } catch (JournalException e) {
+            LOG.debug("the next start takes this stop for a kill", e);
+        }
     }
 
     // --- changes and commands -------------------------------------------------------------------
