@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +30,25 @@ class GoldenHelpTest {
 
         // then
         assertGolden("help.txt", text.toString());
+    }
+
+    @Test
+    void shouldLeadWithTheEverydayCommandsOfTheManual() throws IOException {
+        String page = Files.readString(Path.of("../../docs/everyday.md"));
+        String firstSection = CommandRun.of("--help").out().split("\n\n", -1)[1];
+
+        List<String> described = firstGroups("(?m)^## `(.+)`", page);
+
+        assertEquals(10, described.size());
+        assertEquals(described, firstGroups("(?m)^  (\\w+( \\w+)?)  ", firstSection));
+    }
+
+    private static List<String> firstGroups(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     @Test
