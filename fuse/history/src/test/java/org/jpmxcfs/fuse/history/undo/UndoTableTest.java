@@ -101,7 +101,7 @@ class UndoTableTest {
         Map<String, Verdict> verdicts = verdicts();
         Map<String, String> treatments = new TreeMap<>();
         String page = Files.readString(Path.of("../../docs/undo.md"));
-        ROW.matcher(page.substring(0, page.indexOf("## Later changes")))
+        ROW.matcher(page.substring(page.indexOf("## What is reversed")))
                 .results()
                 .forEach(row -> {
                     for (String event : row.group(1).split(", ", -1)) {
