@@ -38,8 +38,10 @@ await_no_quorum() {
 if [[ $HOSTNAME == node1 ]]; then
     jpmxcfs mount
     add_guest 100 web
+    printf 'dir: local\n\tpath /var/lib/vz\n' >/etc/pve/storage.cfg
     sleep 2.5 # saves of one file within two seconds are one change
-    rm /etc/pve/qemu-server/100.conf
+    rm -rf /etc/pve/* 2>/dev/null || true # the links at the top cannot be removed
+    [[ ! -e /etc/pve/nodes ]]
 else
     mkdir -p /etc/corosync /var/lib/corosync
     corosync_conf 1 1 2 3 >/etc/corosync/corosync.conf
@@ -47,15 +49,3 @@ else
     jpmxcfs mount
     await_no_quorum
 fi
-
-before() {
-    case $1 in
-        'jpmxcfs history -n 3')
-            printf 'dir: local\n\tpath /var/lib/vz\n' >/etc/pve/storage.cfg
-            sleep 2.5
-            rm -rf /etc/pve/* 2>/dev/null
-            [[ ! -e /etc/pve/nodes ]]
-            ;;
-        'jpmxcfs db check') jpmxcfs umount ;;
-    esac
-}
