@@ -16,6 +16,7 @@ import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.Damage;
+import org.jpmxcfs.log.chronicle.FirstGap;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -243,7 +244,7 @@ final class PowerCutRun {
             require(
                     damage.get().afterPowerCut() && damage.get().lastGoodIndex() >= syncedIndexThen,
                     damage.get().sentence());
-            ChronicleJournal.repair(config, this::now);
+            FirstGap.cut(config, this::now);
         }
         try (ChronicleJournal found = ChronicleJournal.open(config, this::now);
                 JournalReader reader = found.reader(1)) {

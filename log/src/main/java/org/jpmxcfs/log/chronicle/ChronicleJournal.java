@@ -245,12 +245,6 @@ public final class ChronicleJournal implements Journal, BackgroundSync {
         return JournalSummary.of(JournalScan.of(config));
     }
 
-    /** Keeps the good part of a damaged journal. The damaged files get other names. */
-    public static List<Path> repair(JournalConfig config, InstantSource clock)
-            throws JournalException {
-        return Repair.run(config, clock);
-    }
-
     // --- state ----------------------------------------------------------------------------------
 
     /** The settings that it was opened with. */

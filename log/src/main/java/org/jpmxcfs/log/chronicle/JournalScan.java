@@ -37,9 +37,6 @@ final class JournalScan {
 
     Damage damage;
 
-    /** The segment that is damaged, or that follows a missing one; null without damage. */
-    Path damaged;
-
     /** How the segment ends that was scanned last: the damaged one, or the newest. */
     SegmentScan.Found newest;
 
@@ -213,7 +210,6 @@ final class JournalScan {
         boolean afterPowerCut =
                 isTail && otherBoot && !records.isStopped() && kind != Damage.Kind.BAD_BLOCK;
         long lost = Math.max(Math.max(newestIndexAfter, newestAfter(file)), good);
-        damaged = file;
         damage = new Damage(kind, JournalDirectory.storedFile(file), good, lost, afterPowerCut);
     }
 

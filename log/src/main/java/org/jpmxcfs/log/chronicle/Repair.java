@@ -7,53 +7,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.log.DurableFiles;
-import org.jpmxcfs.log.JournalException;
 
-/** Keeps the good part of a damaged journal. After a crash it can be repeated. */
+/**
+ * The steps by which {@link JournalFiles} changes a damaged journal. After a crash, each can be
+ * repeated.
+ */
 final class Repair {
     private static final int PART_BYTES = 64 << 10;
 
     private Repair() {}
-
-    static List<Path> run(JournalConfig config, InstantSource clock) throws JournalException {
-        Path directory = config.directory();
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        WriterLock lock = WriterLock.take(directory);
-        try (lock) {
-            return run(config, clock.instant());
-        } catch (IOException e) {
-            throw IoErrors.notWritten("cannot repair the journal " + directory, directory, e);
-        }
-    }
-
-    /** Repairs one damage after the other: a repair may reveal the next one. */
-    private static List<Path> run(JournalConfig config, Instant now) throws IOException {
-        Path directory = config.directory();
-        JournalDirectory.deleteLeftOvers(directory);
-        List<Path> aside = new ArrayList<>();
-        int filesMax = JournalDirectory.list(directory).size();
-        for (int round = 0; round < filesMax; round++) {
-            JournalScan found = JournalScan.of(config);
-            if (found.damage == null) {
-                break;
-            }
-            List<Path> files =
-                    found.files.subList(found.files.indexOf(found.damaged), found.files.size());
-            boolean hasGoodPart =
-                    found.segments.stream()
-                            .anyMatch(segment -> segment.file().equals(found.damaged));
-            long goodBytes = hasGoodPart ? found.newest.offset() : 0;
-            aside.addAll(cut(files, goodBytes, found.damage.afterPowerCut(), now));
-        }
-        return List.copyOf(aside);
-    }
 
     /**
      * Ends a journal after the first bytes of the first of these segments, its newest ones. Returns

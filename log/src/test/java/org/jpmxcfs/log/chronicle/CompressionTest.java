@@ -154,7 +154,7 @@ class CompressionTest {
         }
         // when
         Damage damage = ChronicleJournal.summarize(config()).damage().orElseThrow();
-        List<Path> aside = ChronicleJournal.repair(config(), clock);
+        List<Path> aside = FirstGap.cut(config(), clock);
         // then
         assertEquals(damaged, damage.file());
         assertTrue(damage.lastGoodIndex() >= PER_SEGMENT && damage.lastGoodIndex() < 801);

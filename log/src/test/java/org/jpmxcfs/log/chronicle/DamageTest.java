@@ -112,7 +112,7 @@ class DamageTest {
         // when
         JournalException e = assertThrows(JournalException.class, this::open);
         Damage damage = ChronicleJournal.summarize(config()).damage().orElseThrow();
-        List<Path> aside = ChronicleJournal.repair(config(), clock);
+        List<Path> aside = FirstGap.cut(config(), clock);
         // then
         assertEquals(JournalException.Reason.DAMAGED, e.reason());
         assertEquals(Damage.Kind.CHECKSUM, damage.kind());
@@ -134,7 +134,7 @@ class DamageTest {
         zero(files().get(0), offsets(files().get(0)).get(6), 100);
         // when
         Damage damage = ChronicleJournal.summarize(config()).damage().orElseThrow();
-        ChronicleJournal.repair(config(), clock);
+        FirstGap.cut(config(), clock);
         // then
         assertEquals(Damage.Kind.HOLE, damage.kind());
         assertEquals(5, damage.lastGoodIndex());
@@ -173,7 +173,7 @@ class DamageTest {
         cut(first, offsets(first).get(11));
         // when
         Damage damage = ChronicleJournal.summarize(config()).damage().orElseThrow();
-        ChronicleJournal.repair(config(), clock);
+        FirstGap.cut(config(), clock);
         // then
         assertEquals(Damage.Kind.HOLE, damage.kind());
         assertEquals(10, damage.lastGoodIndex());
@@ -189,7 +189,7 @@ class DamageTest {
         cut(file, offsets(file).get(11) + 9);
         // when, then
         assertTrue(ChronicleJournal.summarize(config()).damage().isPresent());
-        ChronicleJournal.repair(config(), clock);
+        FirstGap.cut(config(), clock);
         assertGoesOn(entries, 10);
     }
 
@@ -219,7 +219,7 @@ class DamageTest {
         Damage damage = ChronicleJournal.summarize(afterwards).damage().orElseThrow();
         // then
         assertTrue(damage.afterPowerCut());
-        ChronicleJournal.repair(afterwards, clock);
+        FirstGap.cut(afterwards, clock);
         try (ChronicleJournal journal = ChronicleJournal.open(afterwards, clock)) {
             assertEquals(Doubt.UNSYNCED, journal.doubt());
         }
@@ -232,7 +232,7 @@ class DamageTest {
         Files.delete(files().get(1));
         // when
         Damage damage = ChronicleJournal.summarize(config()).damage().orElseThrow();
-        ChronicleJournal.repair(config(), clock);
+        FirstGap.cut(config(), clock);
         // then
         assertEquals(Damage.Kind.MISSING, damage.kind());
         assertEquals(PER_SEGMENT, damage.lastGoodIndex());
@@ -355,7 +355,7 @@ class DamageTest {
         // given
         List<Entry> entries = write(2);
         // when
-        List<Path> aside = ChronicleJournal.repair(config(), clock);
+        List<Path> aside = FirstGap.cut(config(), clock);
         // then
         assertEquals(List.of(), aside);
         assertGoesOn(entries, 2 * PER_SEGMENT);

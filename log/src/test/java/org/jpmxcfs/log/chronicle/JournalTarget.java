@@ -101,7 +101,7 @@ public final class JournalTarget implements FuzzTarget {
         } catch (JournalException refused) {
             // Readers go as far as they can.
         }
-        ChronicleJournal.repair(config, InstantSource.system());
+        FirstGap.cut(config, InstantSource.system());
         JournalSummary repaired = ChronicleJournal.summarize(config);
         assertEquals(Optional.empty(), repaired.damage());
         readAll(repaired);

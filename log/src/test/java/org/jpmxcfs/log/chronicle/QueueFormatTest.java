@@ -108,7 +108,7 @@ class QueueFormatTest {
     void shouldReadASegmentThatARepairHasCut() throws IOException {
         overwrite(offsetOfEntry(ENTRY_COUNT / 2), new byte[64]);
 
-        assertFalse(ChronicleJournal.repair(config, new ManualClock()).isEmpty());
+        assertFalse(FirstGap.cut(config, new ManualClock()).isEmpty());
 
         assertChronicleReadsAll();
     }

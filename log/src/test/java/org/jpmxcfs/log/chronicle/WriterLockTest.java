@@ -40,7 +40,6 @@ class WriterLockTest {
 
             // when
             assertRefusedWithoutAChange(this::open);
-            assertRefusedWithoutAChange(() -> ChronicleJournal.repair(config(), clock));
 
             // then
             assertEquals(1, new ProcessBuilder("flock", "-n", queue(), "true").start().waitFor());
@@ -89,14 +88,13 @@ class WriterLockTest {
         // then
         try {
             assertRefusedWithoutAChange(this::open);
-            assertRefusedWithoutAChange(() -> ChronicleJournal.repair(config(), clock));
             assertRefusedWithoutAChange(() -> files.setUnusableAside(now));
             assertRefusedWithoutAChange(() -> files.fill(gaps, List.of(), index -> null, now));
             assertRefusedWithoutAChange(() -> files.cut(gaps.get(0), now));
         } finally {
             daemon.destroyForcibly().waitFor();
         }
-        assertFalse(ChronicleJournal.repair(config(), clock).isEmpty());
+        assertFalse(FirstGap.cut(config(), clock).isEmpty());
     }
 
     @Test
