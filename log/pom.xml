@@ -85,7 +85,7 @@
                   <groups>!mapped</groups>
                   <reportNameSuffix>plain</reportNameSuffix>
                   <systemPropertyVariables>
-                    <jpmxcfs.journal.plain>true</jpmxcfs.journal.plain>
+                    <test.writeMethod>PLAIN</test.writeMethod>
                   </systemPropertyVariables>
                 </configuration>
               </execution>
@@ -103,9 +103,9 @@
                   </includes>
                   <groups>!mapped</groups>
                   <reportNameSuffix>busy</reportNameSuffix>
-                  <environmentVariables>
-                    <FOR_TESTS_JPMXCFS_TEST_DISK_BUSY>true</FOR_TESTS_JPMXCFS_TEST_DISK_BUSY>
-                  </environmentVariables>
+                  <systemPropertyVariables>
+                    <test.writeMethod>CALLS</test.writeMethod>
+                  </systemPropertyVariables>
                 </configuration>
               </execution>
             </executions>

@@ -61,7 +61,6 @@ final class BusyDisk {
                 "-XX:TieredStopAtLevel=1 " + System.getenv().getOrDefault("JPMXCFS_JAVA_OPTS", "");
         String libraries = GuestProcesses.PROGRAM.resolveSibling("clockshift.so").toString();
         if (load == BusyHost.Load.THROTTLE) {
-            javaOptions = "-Djpmxcfs.journal.plain=true " + javaOptions; // as on ZFS
             libraries += ":" + GuestProcesses.PROGRAM.resolveSibling("throttle.so");
         }
         List<String> wrapper = new ArrayList<>();
@@ -75,6 +74,9 @@ final class BusyDisk {
                         "LD_PRELOAD=" + libraries,
                         "CLOCK_SHIFT_FILE=" + clockShiftOf(node),
                         "THROTTLE_FILE=" + throttleOf(node)));
+        if (load == BusyHost.Load.THROTTLE && engine != Engine.PMXCFS) { // as on ZFS
+            wrapper.addAll(List.of("sh", "-c", "exec \"$@\" --write-method=plain", "sh"));
+        }
         node.startThrough(wrapper);
     }
 

@@ -18,6 +18,7 @@ import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.Damage;
 import org.jpmxcfs.log.chronicle.FirstGap;
 import org.jpmxcfs.log.chronicle.JournalConfig;
+import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -32,7 +33,6 @@ final class PowerCutRun {
     private static final int STEPS_MAX = 30;
     private static final int SYNCS_MAX = 40;
     private static final int LARGE_BYTES = 50 << 10;
-    private static final String PLAIN_PROPERTY = "jpmxcfs.journal.plain";
 
     /** Ends the writer just before one of its syncs. */
     private static final class Kill extends Error {
@@ -75,7 +75,10 @@ final class PowerCutRun {
         syncsLeft = random.nextInt(SYNCS_MAX);
         Path work = Files.createDirectory(directory.resolve("journal"));
         LossyDisk.begin(work, directory.resolve("links"), this::beforeSync, this::duringSync);
-        JournalConfig config = JournalConfig.of(work, "boot-1").withBatchMillis(60_000);
+        JournalConfig config =
+                JournalConfig.of(work, "boot-1")
+                        .withBatchMillis(60_000)
+                        .withWriteMethod(isPlain ? WriteMethod.PLAIN : WriteMethod.MAPPED);
         open(config);
         try {
             for (int steps = random.nextInt(STEPS_MAX); steps > 0 && !isCut(); steps--) {
@@ -96,7 +99,6 @@ final class PowerCutRun {
     }
 
     private void open(JournalConfig config) throws IOException {
-        System.setProperty(PLAIN_PROPERTY, Boolean.toString(isPlain));
         try {
             journal = ChronicleJournal.resume(config, this::now);
             Method avoidStores =
@@ -106,8 +108,6 @@ final class PowerCutRun {
             avoidStores.invoke(journal, Duration.ofHours(1), (BooleanSupplier) () -> isBusy);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
-        } finally {
-            System.clearProperty(PLAIN_PROPERTY);
         }
     }
 

@@ -113,7 +113,7 @@ public final class ChronicleJournal implements Journal, BackgroundSync {
         this.lastIndex = table.isEmpty() ? config.coveredIndex() : found.records.lastIndex;
         this.ballot = found.records.ballot;
         this.committedIndex = found.records.committedIndex;
-        this.writer = new SegmentWriter(config.directory(), newestCycle);
+        this.writer = new SegmentWriter(config.directory(), newestCycle, config.writeMethod());
         this.frame = writer.frame;
         this.sync = new GroupSync(config, writer, this::lastIndex);
         this.segments = new SegmentStore(config.directory(), table, this::lastIndex);
@@ -514,8 +514,12 @@ public final class ChronicleJournal implements Journal, BackgroundSync {
      * one would cost several slow syncs.
      */
     public void adaptToSlowDisk() {
-        Optional<Boolean> chosen = SegmentWriter.IS_BUSY_IN_TEST;
-        avoidStores(STALL, chosen.isPresent() ? chosen::get : new DirtyPages()::areMany);
+        WriteMethod method = config.writeMethod();
+        avoidStores(
+                STALL,
+                method == WriteMethod.AUTO
+                        ? new DirtyPages()::areMany
+                        : () -> method == WriteMethod.CALLS);
         lifecycle.postponeOnSlowDisk();
     }
 

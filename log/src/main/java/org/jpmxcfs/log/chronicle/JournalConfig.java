@@ -21,7 +21,8 @@ public record JournalConfig(
         int batchMillis,
         int delayMillis,
         long segmentMillis,
-        long segmentBytes) {
+        long segmentBytes,
+        WriteMethod writeMethod) {
     private static final int BATCH_MILLIS = 20;
     private static final long HOUR_MILLIS = 3_600_000;
     private static final long SEGMENT_BYTES = 64 << 20;
@@ -35,28 +36,76 @@ public record JournalConfig(
         }
     }
 
-    /** The defaults: nothing covered, 20 ms, no sync window, one hour, 64 MiB. */
+    /** The defaults: nothing covered, 20 ms, no sync window, one hour, 64 MiB, {@code AUTO}. */
     public static JournalConfig of(Path directory, String bootId) {
-        return new JournalConfig(directory, bootId, 0, BATCH_MILLIS, 0, HOUR_MILLIS, SEGMENT_BYTES);
+        return new JournalConfig(
+                directory,
+                bootId,
+                0,
+                BATCH_MILLIS,
+                0,
+                HOUR_MILLIS,
+                SEGMENT_BYTES,
+                WriteMethod.AUTO);
     }
 
     public JournalConfig withCoveredIndex(long index) {
         return new JournalConfig(
-                directory, bootId, index, batchMillis, delayMillis, segmentMillis, segmentBytes);
+                directory,
+                bootId,
+                index,
+                batchMillis,
+                delayMillis,
+                segmentMillis,
+                segmentBytes,
+                writeMethod);
     }
 
     public JournalConfig withBatchMillis(int millis) {
         return new JournalConfig(
-                directory, bootId, coveredIndex, millis, delayMillis, segmentMillis, segmentBytes);
+                directory,
+                bootId,
+                coveredIndex,
+                millis,
+                delayMillis,
+                segmentMillis,
+                segmentBytes,
+                writeMethod);
     }
 
     public JournalConfig withDelayMillis(int millis) {
         return new JournalConfig(
-                directory, bootId, coveredIndex, batchMillis, millis, segmentMillis, segmentBytes);
+                directory,
+                bootId,
+                coveredIndex,
+                batchMillis,
+                millis,
+                segmentMillis,
+                segmentBytes,
+                writeMethod);
     }
 
     public JournalConfig withSegments(long millis, long bytes) {
         return new JournalConfig(
-                directory, bootId, coveredIndex, batchMillis, delayMillis, millis, bytes);
+                directory,
+                bootId,
+                coveredIndex,
+                batchMillis,
+                delayMillis,
+                millis,
+                bytes,
+                writeMethod);
+    }
+
+    public JournalConfig withWriteMethod(WriteMethod method) {
+        return new JournalConfig(
+                directory,
+                bootId,
+                coveredIndex,
+                batchMillis,
+                delayMillis,
+                segmentMillis,
+                segmentBytes,
+                method);
     }
 }

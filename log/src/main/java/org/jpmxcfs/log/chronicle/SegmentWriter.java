@@ -45,13 +45,6 @@ import org.slf4j.LoggerFactory;
 final class SegmentWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ChronicleJournal.class);
 
-    /** Lets tests run the appender of ZFS and btrfs on any file system. */
-    static final String PLAIN_PROPERTY = "jpmxcfs.journal.plain";
-
-    /** Lets tests and benchmarks choose their way of writing, whatever else the machine writes. */
-    static final Optional<Boolean> IS_BUSY_IN_TEST =
-            Optional.ofNullable(System.getenv("JPMXCFS_TEST_DISK_BUSY")).map(Boolean::valueOf);
-
     /** A write by system calls takes no further record once it has this size. */
     private static final int BATCH_BYTES = 256 << 10;
 
@@ -79,7 +72,7 @@ final class SegmentWriter {
     private final MappedPages pages = new MappedPages();
     final LongAdder writtenBytes = new LongAdder();
     private volatile long stallNanos = Long.MAX_VALUE; // an append that takes so long has stalled
-    private volatile BooleanSupplier isDiskBusy = () -> IS_BUSY_IN_TEST.orElse(false);
+    private volatile BooleanSupplier isDiskBusy;
     private volatile boolean hasStalled; // in the newest segment
     private volatile boolean usesCalls; // in that segment, to which Chronicle cannot return
     private long allocatedBytes; // for all segments since the journal was opened
@@ -92,10 +85,11 @@ final class SegmentWriter {
     private long position;
     private long positionAddress; // in Chronicle's mapping
 
-    SegmentWriter(Path directory, int cycle) {
+    SegmentWriter(Path directory, int cycle, WriteMethod method) {
         this.directory = directory;
-        this.isPlain = Boolean.getBoolean(PLAIN_PROPERTY) || DiskSpace.isCopyOnWrite(directory);
+        this.isPlain = method == WriteMethod.PLAIN || DiskSpace.isCopyOnWrite(directory);
         this.usesCalls = isPlain;
+        this.isDiskBusy = () -> method == WriteMethod.CALLS;
         this.clock = new AtomicLong(JournalDirectory.timeOf(cycle));
         this.queueDirectory = directory.resolve(JournalDirectory.QUEUE);
         this.reserve = new DiskReserve(queueDirectory);

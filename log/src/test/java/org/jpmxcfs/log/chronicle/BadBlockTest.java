@@ -97,7 +97,7 @@ class BadBlockTest {
 
     private static List<Gap> gapsIn(Path directory) throws JournalException {
         return JournalFiles.in(directory, List.of())
-                .check(JournalConfig.of(directory, "boot-2"), 0, index -> {})
+                .check(TestConfig.of(directory, "boot-2"), 0, index -> {})
                 .gaps();
     }
 
@@ -117,7 +117,7 @@ class BadBlockTest {
     }
 
     private static ChronicleJournal open(Path directory) throws JournalException {
-        return ChronicleJournal.open(JournalConfig.of(directory, "boot-1"), new ManualClock());
+        return ChronicleJournal.open(TestConfig.of(directory, "boot-1"), new ManualClock());
     }
 
     private boolean run(String script) throws IOException {

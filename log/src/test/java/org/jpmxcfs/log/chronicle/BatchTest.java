@@ -30,7 +30,7 @@ class BatchTest {
 
     @BeforeEach
     void configure() {
-        config = JournalConfig.of(temp.resolve("journal"), "boot-1");
+        config = TestConfig.of(temp.resolve("journal"), "boot-1");
     }
 
     @Test

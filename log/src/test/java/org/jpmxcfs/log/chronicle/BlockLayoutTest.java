@@ -81,7 +81,7 @@ class BlockLayoutTest {
     }
 
     private ChronicleJournal open() throws IOException {
-        return ChronicleJournal.open(JournalConfig.of(dir, "boot"), InstantSource.system());
+        return ChronicleJournal.open(TestConfig.of(dir, "boot"), InstantSource.system());
     }
 
     private static void saveStatus(ChronicleJournal journal) throws IOException {

@@ -24,7 +24,7 @@ final class ChildWriter implements AutoCloseable {
     /** Arguments: directory, boot id. Appends for a minute, unless killed before. */
     public static void main(String[] arguments) throws Exception {
         JournalConfig config =
-                JournalConfig.of(Path.of(arguments[0]), arguments[1])
+                TestConfig.of(Path.of(arguments[0]), arguments[1])
                         .withSegments(3_600_000, SEGMENT_BYTES);
         ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system());
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
@@ -50,11 +50,7 @@ final class ChildWriter implements AutoCloseable {
             command.addAll(List.of("--add-opens", "java.base/" + opened + "=ALL-UNNAMED"));
         }
         command.addAll(List.of("--add-exports", "java.base/jdk.internal.ref=ALL-UNNAMED"));
-        command.add(
-                "-D%s=%b"
-                        .formatted(
-                                SegmentWriter.PLAIN_PROPERTY,
-                                Boolean.getBoolean(SegmentWriter.PLAIN_PROPERTY)));
+        command.add("-D" + TestConfig.METHOD_PROPERTY + "=" + TestConfig.METHOD);
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp"));
         command.add(System.getProperty("java.class.path"));
         command.add(main.getName());

@@ -331,7 +331,7 @@ class ChronicleJournalTest {
             }
         }
         // when
-        JournalConfig afterwards = JournalConfig.of(copy, "boot-2");
+        JournalConfig afterwards = TestConfig.of(copy, "boot-2");
         try (ChronicleJournal journal = ChronicleJournal.open(afterwards, clock)) {
             assertEquals(Doubt.UNSYNCED, journal.doubt());
         }
@@ -372,7 +372,7 @@ class ChronicleJournalTest {
     }
 
     private JournalConfig config() {
-        return JournalConfig.of(temp.resolve("journal"), "boot-1");
+        return TestConfig.of(temp.resolve("journal"), "boot-1");
     }
 
     private ChronicleJournal open() throws JournalException {

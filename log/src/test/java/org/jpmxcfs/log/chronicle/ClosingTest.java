@@ -20,7 +20,7 @@ class ClosingTest {
     @Test
     void shouldWaitForAnAppendThatIsUnderWay() throws Exception {
         // given
-        JournalConfig config = JournalConfig.of(temp.resolve("journal"), "boot-1");
+        JournalConfig config = TestConfig.of(temp.resolve("journal"), "boot-1");
         ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock());
         CompletableFuture<Void> disk = new CompletableFuture<>();
         journal.setSpaceCheck(disk::join);
@@ -48,7 +48,7 @@ class ClosingTest {
 
     @Test
     void shouldRefuseChangesAfterwardsWithoutBlamingTheDisk() throws Exception {
-        JournalConfig config = JournalConfig.of(temp.resolve("journal"), "boot-1");
+        JournalConfig config = TestConfig.of(temp.resolve("journal"), "boot-1");
         ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock());
         Samples.append(journal, 3);
 

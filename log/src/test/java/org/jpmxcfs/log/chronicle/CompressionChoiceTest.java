@@ -54,7 +54,7 @@ class CompressionChoiceTest {
     private double ratioToGzip(int count, IntFunction<String> status) throws IOException {
         ManualClock clock = new ManualClock();
         try (ChronicleJournal journal =
-                ChronicleJournal.open(JournalConfig.of(directory, "boot"), clock)) {
+                ChronicleJournal.open(TestConfig.of(directory, "boot"), clock)) {
             for (int index = 1; index <= count; index++) {
                 byte[] content = status.apply(index).getBytes(StandardCharsets.US_ASCII);
                 Mutation write = new Mutation.Write(Location.of("ha/manager_status"), 0, content);

@@ -196,7 +196,7 @@ class CompressionTest {
     }
 
     private JournalConfig config() {
-        return JournalConfig.of(directory, "boot");
+        return TestConfig.of(directory, "boot");
     }
 
     /** Leaves a newest segment without entries behind those that have some. */

@@ -214,7 +214,7 @@ class DamageTest {
         write(1);
         Path file = files().get(0);
         zero(file, offsets(file).get(6), 100);
-        JournalConfig afterwards = JournalConfig.of(directory, "boot-2");
+        JournalConfig afterwards = TestConfig.of(directory, "boot-2");
         // when
         Damage damage = ChronicleJournal.summarize(afterwards).damage().orElseThrow();
         // then
@@ -378,7 +378,7 @@ class DamageTest {
         List<Entry> entries = new ArrayList<>();
         Path work = Files.createDirectory(directory.resolve(".work"));
         try (ChronicleJournal journal =
-                ChronicleJournal.open(JournalConfig.of(work, "boot-1"), clock)) {
+                ChronicleJournal.open(TestConfig.of(work, "boot-1"), clock)) {
             for (int i = 0; i < segments; i++) {
                 clock.advance(i == 0 ? 0 : 3_600_000);
                 entries.addAll(Samples.append(journal, PER_SEGMENT));
@@ -434,7 +434,7 @@ class DamageTest {
     }
 
     private JournalConfig config() {
-        return JournalConfig.of(directory, "boot-1");
+        return TestConfig.of(directory, "boot-1");
     }
 
     private ChronicleJournal open() throws JournalException {

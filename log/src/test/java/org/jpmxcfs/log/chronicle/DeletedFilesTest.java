@@ -76,7 +76,7 @@ class DeletedFilesTest {
         // then
         assertEquals(entries, readClosed(directory, "stopped"));
         try (ChronicleJournal journal =
-                ChronicleJournal.open(JournalConfig.of(directory, "boot-2"), clock)) {
+                ChronicleJournal.open(TestConfig.of(directory, "boot-2"), clock)) {
             assertEquals(Doubt.NONE, journal.doubt());
         }
     }
@@ -212,6 +212,6 @@ class DeletedFilesTest {
     }
 
     private static JournalConfig config(Path directory) {
-        return JournalConfig.of(directory, "boot");
+        return TestConfig.of(directory, "boot");
     }
 }

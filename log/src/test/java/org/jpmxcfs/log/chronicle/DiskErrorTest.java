@@ -225,6 +225,6 @@ class DiskErrorTest {
     }
 
     private JournalConfig config(String name) {
-        return JournalConfig.of(temp.resolve(name), "boot-1");
+        return TestConfig.of(temp.resolve(name), "boot-1");
     }
 }

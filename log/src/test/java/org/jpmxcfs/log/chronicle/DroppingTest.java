@@ -72,6 +72,6 @@ class DroppingTest {
 
     /** Each entry in a segment of its own. */
     private JournalConfig config() {
-        return JournalConfig.of(directory, "boot").withSegments(1, 1 << 20);
+        return TestConfig.of(directory, "boot").withSegments(1, 1 << 20);
     }
 }

@@ -382,6 +382,6 @@ class FullDiskTest {
     }
 
     private ChronicleJournal open() throws JournalException {
-        return ChronicleJournal.open(JournalConfig.of(disk.resolve("journal"), "boot-1"), clock);
+        return ChronicleJournal.open(TestConfig.of(disk.resolve("journal"), "boot-1"), clock);
     }
 }

@@ -24,7 +24,7 @@ final class GroupSyncRaces {
     private volatile long lastIndex;
 
     private static SegmentWriter beginSegment() throws IOException {
-        SegmentWriter writer = new SegmentWriter(DIRECTORY, 1);
+        SegmentWriter writer = new SegmentWriter(DIRECTORY, 1, WriteMethod.MAPPED);
         SegmentFile file = writer.create(JournalDirectory.fileOf(DIRECTORY, 1), RECORD_BYTES);
         writer.begin(file, 1, RECORD_BYTES);
         return writer;

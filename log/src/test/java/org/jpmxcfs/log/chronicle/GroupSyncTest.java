@@ -93,7 +93,7 @@ class GroupSyncTest {
 
     @Test
     void shouldSyncARewriteAtOnceByDefault() throws Exception {
-        JournalConfig config = JournalConfig.of(directory, "boot-1");
+        JournalConfig config = TestConfig.of(directory, "boot-1");
         assertEquals(0, config.delayMillis());
         try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
             // given a status file whose sync waits
@@ -187,7 +187,7 @@ class GroupSyncTest {
 
     private ChronicleJournal open(int windowMillis, int delayMillis) throws Exception {
         JournalConfig config =
-                JournalConfig.of(directory, "boot-1")
+                TestConfig.of(directory, "boot-1")
                         .withBatchMillis(windowMillis)
                         .withDelayMillis(delayMillis);
         return ChronicleJournal.open(config, new ManualClock());

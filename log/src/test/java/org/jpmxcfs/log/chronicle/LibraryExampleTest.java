@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * They are the stable API: users have copied them, so they must keep working unchanged.
  */
 @Tag("slow")
+@Tag("mapped")
 class LibraryExampleTest {
     private static final Path PAGE = Path.of("../docs/internals/libraries.md");
     private static final String CLASS_PATH = System.getProperty("java.class.path");

@@ -121,7 +121,7 @@ class MappedPagesTest {
         Path segments = directory.resolve("journal");
         Mutation write = new Mutation.Write(Location.of("a"), 0, new byte[RECORD_BYTES]);
         try (ChronicleJournal journal =
-                ChronicleJournal.open(JournalConfig.of(segments, "boot"), new ManualClock())) {
+                ChronicleJournal.open(TestConfig.of(segments, "boot"), new ManualClock())) {
             // when
             for (int index = 1; index <= RELEASED_BYTES / RECORD_BYTES; index++) {
                 journal.append(new Entry(index, 0, 0, 0, 0, write));
@@ -140,7 +140,7 @@ class MappedPagesTest {
         Assumptions.assumeFalse(
                 DiskSpace.isCopyOnWrite(directory), "segments are not mapped on this file system");
         Path segments = directory.resolve("journal");
-        JournalConfig config = JournalConfig.of(segments, "boot");
+        JournalConfig config = TestConfig.of(segments, "boot");
         ManualClock clock = new ManualClock();
         Mutation mebibyte = new Mutation.Write(Location.of("a"), 0, new byte[1 << 20]);
         try (ChronicleJournal journal = ChronicleJournal.open(config, clock)) {

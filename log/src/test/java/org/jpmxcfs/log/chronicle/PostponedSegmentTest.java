@@ -23,7 +23,7 @@ class PostponedSegmentTest {
     @BeforeEach
     void open(@TempDir Path directory) throws JournalException {
         JournalConfig config =
-                JournalConfig.of(directory, "boot").withSegments(SEGMENT_MILLIS, SEGMENT_BYTES);
+                TestConfig.of(directory, "boot").withSegments(SEGMENT_MILLIS, SEGMENT_BYTES);
         journal = ChronicleJournal.open(config, clock);
         journal.postponeSegmentsUnless(isQuick::get);
     }

@@ -46,7 +46,7 @@ class QueueFormatTest {
 
     @BeforeEach
     void write() throws IOException {
-        config = JournalConfig.of(temp.resolve("journal"), "boot-1");
+        config = TestConfig.of(temp.resolve("journal"), "boot-1");
         try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
             entries = Samples.append(journal, ENTRY_COUNT);
         }
@@ -67,7 +67,7 @@ class QueueFormatTest {
     @CsvSource({"0, 40", "15, 1", "100, 33000", "32767, 20", "32768, 20"})
     @Tag("slow")
     void shouldReadASegmentThatSystemCallsHaveContinued(int before, int after) throws IOException {
-        config = JournalConfig.of(temp.resolve("stalled"), "boot-1");
+        config = TestConfig.of(temp.resolve("stalled"), "boot-1");
         try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
             // when
             entries = appendSmall(journal, before);

@@ -107,6 +107,6 @@ class ReaderLockTest {
     }
 
     private JournalConfig config() {
-        return JournalConfig.of(directory, "boot");
+        return TestConfig.of(directory, "boot");
     }
 }

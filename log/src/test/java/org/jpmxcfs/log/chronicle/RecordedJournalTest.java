@@ -171,7 +171,7 @@ class RecordedJournalTest {
     }
 
     private ChronicleJournal open() throws IOException {
-        return ChronicleJournal.open(JournalConfig.of(directory, "boot-1"), new ManualClock());
+        return ChronicleJournal.open(TestConfig.of(directory, "boot-1"), new ManualClock());
     }
 
     private void unpack(String name) throws IOException {

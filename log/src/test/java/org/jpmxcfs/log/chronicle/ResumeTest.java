@@ -180,6 +180,6 @@ class ResumeTest {
     }
 
     private JournalConfig config(String name, String bootId) {
-        return JournalConfig.of(temp.resolve(name), bootId).withBatchMillis(NEVER_MILLIS);
+        return TestConfig.of(temp.resolve(name), bootId).withBatchMillis(NEVER_MILLIS);
     }
 }

@@ -148,7 +148,7 @@ class RewriteTest {
     }
 
     private JournalConfig config() {
-        return JournalConfig.of(directory, "boot");
+        return TestConfig.of(directory, "boot");
     }
 
     /** Three segments, the second with the password. */

@@ -40,8 +40,7 @@ class SegmentReaderTest {
     void shouldEndWithTheEntriesThatCountWhateverTheWriterTruncates() throws Exception {
         long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
-        JournalConfig config =
-                JournalConfig.of(directory, "boot").withSegments(3_600_000, 256 << 10);
+        JournalConfig config = TestConfig.of(directory, "boot").withSegments(3_600_000, 256 << 10);
         ExecutorService threads = Executors.newFixedThreadPool(2);
         List<Entry> entries = new ArrayList<>();
         try (ChronicleJournal journal = ChronicleJournal.open(config, clock);
@@ -73,7 +72,7 @@ class SegmentReaderTest {
 
     @Test
     void shouldKeepNothingAfterASegmentCouldNotBeOpened() throws Exception {
-        JournalConfig config = JournalConfig.of(directory, "boot").withSegments(60_000, 1 << 20);
+        JournalConfig config = TestConfig.of(directory, "boot").withSegments(60_000, 1 << 20);
         try (ChronicleJournal journal = ChronicleJournal.open(config, clock)) {
             // given
             journal.append(entry(1, 1, new SplittableRandom(1)));

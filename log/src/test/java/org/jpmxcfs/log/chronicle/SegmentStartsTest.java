@@ -103,7 +103,7 @@ class SegmentStartsTest {
     }
 
     private JournalConfig config() {
-        return JournalConfig.of(directory, "boot");
+        return TestConfig.of(directory, "boot");
     }
 
     private ChronicleJournal open(long coveredIndex) throws IOException {

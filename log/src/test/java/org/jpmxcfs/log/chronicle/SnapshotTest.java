@@ -30,8 +30,7 @@ class SnapshotTest {
     private final ManualClock clock = new ManualClock();
 
     private ChronicleJournal open() throws JournalException {
-        JournalConfig config =
-                JournalConfig.of(directory, "boot").withSegments(3_600_000, 256 << 10);
+        JournalConfig config = TestConfig.of(directory, "boot").withSegments(3_600_000, 256 << 10);
         return ChronicleJournal.open(config, clock);
     }
 

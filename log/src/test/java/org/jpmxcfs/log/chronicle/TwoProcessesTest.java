@@ -41,7 +41,7 @@ class TwoProcessesTest {
             // then
             String where = "kill " + kill + ", seed " + seed;
             try (ChronicleJournal journal =
-                    ChronicleJournal.open(JournalConfig.of(temp, "boot-1"), new ManualClock())) {
+                    ChronicleJournal.open(TestConfig.of(temp, "boot-1"), new ManualClock())) {
                 assertTrue(journal.lastIndex() >= told, where + ": told " + told);
                 assertTrue(journal.lastIndex() <= told + 1, where + ": told " + told);
                 assertHolds(journal.reader(1), journal.lastIndex());

@@ -171,7 +171,7 @@ class WriterLockTest {
     }
 
     private JournalConfig config() {
-        return JournalConfig.of(directory(), "boot-1");
+        return TestConfig.of(directory(), "boot-1");
     }
 
     private Path directory() {

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Durability;
@@ -35,7 +36,8 @@ record OpenStorage(DataDirectory data, Recovery.Opened opened, Optional<MarkFile
                     Durability.BATCH,
                     new History(Duration.ofDays(1), 1 << 20),
                     Duration.ofSeconds(5),
-                    Duration.ofDays(1));
+                    Duration.ofDays(1),
+                    WriteMethod.AUTO);
 
     static OpenStorage of(DataDirectory data, InstantSource clock, Consumer<String> notices)
             throws IOException {

@@ -120,6 +120,7 @@ public final class Archive implements AutoCloseable {
         this.config =
                 JournalConfig.of(files.records(), ofJournal.bootId())
                         .withSegments(ofJournal.segmentMillis(), ofJournal.segmentBytes())
+                        .withWriteMethod(ofJournal.writeMethod())
                         .withBatchMillis(SYNC_BATCH_MILLIS);
         this.journal = journal;
         this.materializer = materializer;

@@ -84,7 +84,8 @@ public final class Recovery {
         JournalConfig journal =
                 JournalConfig.of(data.journal(), bootId)
                         .withDelayMillis((int) settings.syncWindow().toMillis())
-                        .withSegments(history.segmentMillis(), history.segmentBytes());
+                        .withSegments(history.segmentMillis(), history.segmentBytes())
+                        .withWriteMethod(settings.writeMethod());
         this.examination = new Examination(data, fingerprint, journal, progress);
     }
 

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
 import java.time.Duration;
+import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.transport.Durability;
 
 /**
@@ -11,8 +12,16 @@ import org.jpmxcfs.transport.Durability;
  * @param flushDelay how long a change may be in the journal alone while others follow it
  */
 public record StorageSettings(
-        Durability durability, History history, Duration syncWindow, Duration flushDelay) {
+        Durability durability,
+        History history,
+        Duration syncWindow,
+        Duration flushDelay,
+        WriteMethod writeMethod) {
     public static final StorageSettings DEFAULT =
             new StorageSettings(
-                    Durability.BATCH, History.DEFAULT, Duration.ZERO, Duration.ofMinutes(1));
+                    Durability.BATCH,
+                    History.DEFAULT,
+                    Duration.ZERO,
+                    Duration.ofMinutes(1),
+                    WriteMethod.AUTO);
 }

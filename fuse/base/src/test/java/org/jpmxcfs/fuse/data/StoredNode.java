@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -45,7 +46,8 @@ public final class StoredNode implements AutoCloseable {
                     Durability.BATCH,
                     new History(Duration.ofDays(1), 1 << 20),
                     Duration.ofSeconds(5),
-                    Duration.ofMillis(200));
+                    Duration.ofMillis(200),
+                    WriteMethod.AUTO);
 
     private static final int FILE_BYTES = 600;
 
@@ -109,7 +111,11 @@ public final class StoredNode implements AutoCloseable {
     public static StoredNode withoutTimedFlush(Path dataDir, History history) throws IOException {
         StorageSettings settings =
                 new StorageSettings(
-                        SETTINGS.durability(), history, SETTINGS.syncWindow(), Duration.ofDays(1));
+                        SETTINGS.durability(),
+                        history,
+                        SETTINGS.syncWindow(),
+                        Duration.ofDays(1),
+                        WriteMethod.AUTO);
         return new StoredNode(dataDir, "boot-1", settings, InstantSource.system());
     }
 

@@ -39,10 +39,13 @@ class PowerCutIT {
     /** The failure itself, and what comes after it. */
     private static final Set<String> READ_ONLY = Set.of("Input/output error", "Permission denied");
 
+    private static final List<String> WRITE_METHODS = List.of("mapped", "plain", "calls");
+
     private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
     private final List<PowerCutClient> clients = new ArrayList<>();
     private PowerCutRewriter rewriter;
+    private String writeMethod = WRITE_METHODS.get(0);
     private long cutNanos;
     private Daemon daemon;
     private LoopDisk disk;
@@ -97,9 +100,7 @@ class PowerCutIT {
             long mountedMillis = millisSince(startNanos);
             // After two cuts each, Chronicle's appender, the appender of ZFS and btrfs, and the
             // system calls of a busy disk take turns.
-            int way = cut / 2 % 3;
-            daemon.setEnvironment("JPMXCFS_JAVA_OPTS", "-Djpmxcfs.journal.plain=" + (way == 1));
-            daemon.setEnvironment("JPMXCFS_TEST_DISK_BUSY", Boolean.toString(way == 2));
+            writeMethod = WRITE_METHODS.get(cut / 2 % WRITE_METHODS.size());
             boot(always ? "batch" : "always");
             long bootedMillis = millisSince(startNanos);
             // then
@@ -177,6 +178,7 @@ class PowerCutIT {
     private void start(String durability) throws IOException {
         daemon.startInForeground(
                 "--durability=" + durability,
+                "--write-method=" + writeMethod,
                 "--sync-window=" + LONG_WINDOW_MILLIS + "ms",
                 "--boot-id-file=" + daemon.beside("boot-id"));
     }

@@ -404,7 +404,12 @@ public final class MountCommand extends PrintingCommand {
                 nodeName(data),
                 chosen,
                 data,
-                new StorageSettings(durability, services.history(), syncWindow, flushDelay),
+                new StorageSettings(
+                        durability,
+                        services.history(),
+                        syncWindow,
+                        flushDelay,
+                        services.writeMethod()),
                 mountPoint.path(),
                 point.map(
                         path -> new NodeConfig.Mount(path, group, chmod, movesStrayFiles, binding)),

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.transport.Durability;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -53,6 +54,7 @@ public final class Converters {
         registerConstants(line, Durability.class);
         registerConstants(line, Part.class);
         registerConstants(line, Risk.class);
+        registerConstants(line, WriteMethod.class);
         return line.registerConverter(Engine.class, word -> engine(word, Engine.values()))
                 .registerConverter(Path.class, Converters::path)
                 .registerConverter(Moment.class, Converters::moment)

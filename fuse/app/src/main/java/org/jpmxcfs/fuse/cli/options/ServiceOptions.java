@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.history.change.ChangeMark;
 import org.jpmxcfs.fuse.history.syslog.ActionKind;
 import org.jpmxcfs.fuse.node.NodeConfig;
+import org.jpmxcfs.log.chronicle.WriteMethod;
 import picocli.CommandLine.Option;
 
 /** What a daemon keeps and offers, whether it serves a mount or observes one. */
@@ -95,6 +96,9 @@ public final class ServiceOptions {
             description = "Log debug messages.")
     private boolean isDebug;
 
+    @Option(names = "--write-method", paramLabel = "auto|mapped|calls|plain", hidden = true)
+    private WriteMethod writeMethod = WriteMethod.AUTO;
+
     public boolean isInForeground() {
         return isInForeground;
     }
@@ -105,6 +109,10 @@ public final class ServiceOptions {
 
     public History history() {
         return history;
+    }
+
+    public WriteMethod writeMethod() {
+        return writeMethod;
     }
 
     /** The services of a daemon. */

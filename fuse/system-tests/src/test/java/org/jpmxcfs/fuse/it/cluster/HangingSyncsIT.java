@@ -122,10 +122,10 @@ class HangingSyncsIT {
         daemon.setEnvironment("LD_PRELOAD", library);
         // The first daemon may sync until it has written this file, at the handover.
         daemon.setEnvironment("HANGING_SYNCS_FILE", daemon.beside("run/jpmxcfs/mount").toString());
-        daemon.setEnvironment("JPMXCFS_TEST_DISK_BUSY", "true");
         daemon.setEnvironment("RESTART_JOB_FILE", restartJob(daemon).toString());
         // The library cannot intercept the sync of a mapped segment.
-        daemon.setEnvironment("JPMXCFS_JAVA_OPTS", Cluster.SMALL + " -Djpmxcfs.journal.plain=true");
+        daemon.with("--write-method=plain");
+        daemon.setEnvironment("JPMXCFS_JAVA_OPTS", Cluster.SMALL);
     }
 
     private static Path hanging(Daemon daemon) {

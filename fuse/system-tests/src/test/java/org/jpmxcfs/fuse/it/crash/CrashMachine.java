@@ -15,6 +15,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -30,6 +31,7 @@ import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.log.util.FileTree;
 
 /**
@@ -107,9 +109,13 @@ public final class CrashMachine implements AutoCloseable {
         if (!isInSteps) {
             startTogether(node);
         } else if (node == TestNode.OBSERVER) {
-            serve(node, List.of(), List.of("observe", "--database=" + observedDatabase()));
+            serve(
+                    node,
+                    List.of(),
+                    WriteMethod.MAPPED,
+                    List.of("observe", "--database=" + observedDatabase()));
         } else {
-            mount(node, List.of());
+            mount(node, List.of(), WriteMethod.MAPPED);
         }
     }
 
@@ -126,12 +132,12 @@ public final class CrashMachine implements AutoCloseable {
 
     /** Starts the machine's own node as a process, which can be killed. */
     public void startProcess() throws IOException {
-        mount(TestNode.NODE1, List.of());
+        mount(TestNode.NODE1, List.of(), WriteMethod.MAPPED);
     }
 
     /** Starts the machine's own node as a process that writes its journal as on ZFS and btrfs. */
     public void startAsOnZfs() throws IOException {
-        mount(TestNode.NODE1, List.of("env", "JAVA_TOOL_OPTIONS=-Djpmxcfs.journal.plain=true"));
+        mount(TestNode.NODE1, List.of(), WriteMethod.PLAIN);
     }
 
     /** Starts the machine's own node as the service. Its stop is then part of a restart. */
@@ -140,19 +146,17 @@ public final class CrashMachine implements AutoCloseable {
         // As during a backup, the daemon then leaves its last entries unsynced.
         mount(
                 TestNode.NODE1,
-                List.of(
-                        "env",
-                        "JPMXCFS_TEST_DISK_BUSY=true",
-                        "RESTART_JOB_FILE=" + job,
-                        Daemon.SERVICE_START.toString()));
+                List.of("env", "RESTART_JOB_FILE=" + job, Daemon.SERVICE_START.toString()),
+                WriteMethod.CALLS);
     }
 
-    private void mount(TestNode node, List<String> wrapper) throws IOException {
+    private void mount(TestNode node, List<String> wrapper, WriteMethod method) throws IOException {
         createMountPoint(node);
         String name = "--node=" + node.nodeName();
         serve(
                 node,
                 wrapper,
+                method,
                 withOptions(
                         "mount", node.mountPoint(), node.dataDirOption(), name, "--foreground"));
     }
@@ -167,8 +171,12 @@ public final class CrashMachine implements AutoCloseable {
         return Stream.concat(Stream.of(words), options.stream()).toList();
     }
 
-    private void serve(TestNode node, List<String> wrapper, List<String> words) throws IOException {
-        daemons.put(node, programs.serve(wrapper, words));
+    /** The method is fixed, since the machine's dirty pages must not decide what is traced. */
+    private void serve(TestNode node, List<String> wrapper, WriteMethod method, List<String> words)
+            throws IOException {
+        List<String> all = new ArrayList<>(words);
+        all.add("--write-method=" + method.name().toLowerCase(Locale.ROOT));
+        daemons.put(node, programs.serve(wrapper, all));
         running.add(node);
     }
 

@@ -28,6 +28,7 @@ import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.node.MachineAccess;
 import org.jpmxcfs.fuse.node.Node;
 import org.jpmxcfs.fuse.node.NodeConfig;
+import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
@@ -158,7 +159,11 @@ final class ProgramHost {
                         isObserver ? Engine.LOCAL : Engine.AUTO,
                         data,
                         new StorageSettings(
-                                usual.durability(), history, usual.syncWindow(), flushDelay),
+                                usual.durability(),
+                                history,
+                                usual.syncWindow(),
+                                flushDelay,
+                                WriteMethod.MAPPED),
                         point,
                         isObserver ? Optional.empty() : Optional.of(mount),
                         isObserver ? Optional.of(observedDatabase) : Optional.empty(),
