@@ -99,11 +99,13 @@
           <environmentVariables>
             <!-- Daemons are as short-lived as tests. This does not reach booted systems; SystemdIT has the default options. -->
             <FOR_TESTS_JPMXCFS_JAVA_OPTS>${test.jvm.short} -XX:CompileThresholdScaling=2 -XX:ThreadPriorityPolicy=0</FOR_TESTS_JPMXCFS_JAVA_OPTS>
-            <!-- A history process that no test asks would cost each daemon 2 s of processor time. -->
-            <FOR_TESTS_JPMXCFS_TEST_HISTORY_ON_REQUEST>true</FOR_TESTS_JPMXCFS_TEST_HISTORY_ON_REQUEST>
             <!-- A busy machine may need it; only what hangs is ended. -->
             <FOR_TESTS_JPMXCFS_MOUNT_TIMEOUT>600</FOR_TESTS_JPMXCFS_MOUNT_TIMEOUT>
           </environmentVariables>
+          <systemPropertyVariables>
+            <!-- A history process that no test asks would cost each daemon 2 s of processor time. -->
+            <test.historyOnRequest>true</test.historyOnRequest>
+          </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>

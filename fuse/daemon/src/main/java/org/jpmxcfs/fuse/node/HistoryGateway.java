@@ -27,12 +27,6 @@ import org.jpmxcfs.log.util.UserException;
  * mount only ever gets the last answer.
  */
 final class HistoryGateway implements AutoCloseable {
-    /** A start costs seconds of processor time, which a daemon that ends soon is spared. */
-    private static final Duration START_AFTER = Duration.ofSeconds(20);
-
-    /** Tests set this variable to "true": their daemons start the process only for a request. */
-    private static final String ON_REQUEST_VARIABLE = "JPMXCFS_TEST_HISTORY_ON_REQUEST";
-
     /** With alerts, a change starts the process within this time. */
     private static final Duration ALERT_START_WITHIN = Duration.ofSeconds(2);
 
@@ -126,8 +120,7 @@ final class HistoryGateway implements AutoCloseable {
     }
 
     void start() {
-        boolean isOnRequest = Boolean.parseBoolean(System.getenv(ON_REQUEST_VARIABLE));
-        Duration delay = isOnRequest ? Duration.ofDays(1) : START_AFTER;
+        Duration delay = config.services().historyDelay();
         supervisor.startAfter(isAlwaysNeeded() || hasAlerts() ? Duration.ZERO : delay);
     }
 

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.node;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,8 @@ public record NodeConfig(
      * @param dailyMail the time of the daily mail to root; empty for none
      * @param syslogActions what the log server gets besides changes: {@code tasks}, {@code logins}
      * @param alert the labels of the marks about which root is mailed; empty for no alerts
+     * @param historyDelay how long after the daemon's start the history process starts only for a
+     *     request, unless another service needs it
      */
     public record Services(
             Optional<InetSocketAddress> metrics,
@@ -74,7 +77,11 @@ public record NodeConfig(
             Optional<Path> syslog,
             Optional<LocalTime> dailyMail,
             List<String> syslogActions,
-            List<String> alert) {
+            List<String> alert,
+            Duration historyDelay) {
+        /** A start costs seconds of processor time, which a daemon that ends soon is spared. */
+        public static final Duration HISTORY_DELAY = Duration.ofSeconds(20);
+
         /** Whether the times of changes are recorded. */
         boolean isMeasured() {
             return metrics.isPresent() || web.isPresent();

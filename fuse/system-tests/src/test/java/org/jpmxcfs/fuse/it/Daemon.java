@@ -39,6 +39,13 @@ public final class Daemon implements AutoCloseable {
     /** Runs the command that follows it as the service does. */
     public static final Path SERVICE_START = Checkout.FUSE.resolveSibling("bench/service/start.pl");
 
+    /**
+     * The options that let a daemon start its history process only for a request. They are empty
+     * for benchmarks and disturbances, whose daemons must run as those of users do.
+     */
+    public static final List<String> HISTORY_ON_REQUEST =
+            Boolean.getBoolean("test.historyOnRequest") ? List.of("--history-delay=1d") : List.of();
+
     /** Part of each refusal that only says that the history process is slow. */
     private static final String LATE_ANSWER = "not answer";
 
@@ -67,6 +74,7 @@ public final class Daemon implements AutoCloseable {
     private final List<String> options = new ArrayList<>();
     private Path program = launcher();
     private List<String> wrapper = List.of();
+    private List<String> historyOptions = HISTORY_ON_REQUEST;
     private boolean isService;
     private Process foreground;
 
@@ -115,6 +123,11 @@ public final class Daemon implements AutoCloseable {
     public Daemon with(String... always) {
         options.addAll(List.of(always));
         return this;
+    }
+
+    /** Lets it start its history process although nobody asks, as the daemon of a user does. */
+    void startHistoryUnasked() {
+        historyOptions = List.of();
     }
 
     /** Lets each start in the foreground run the code that is active only under the unit. */
@@ -447,6 +460,9 @@ public final class Daemon implements AutoCloseable {
         command.addAll(List.of(mount.toString(), "--data-dir", data.toString()));
         command.addAll(List.of("--run-dir", beside("run").toString()));
         command.addAll(identity);
+        if (program.equals(launcher())) { // a released version may lack hidden options
+            command.addAll(historyOptions);
+        }
         command.addAll(options);
         command.addAll(List.of(more));
         return command;

@@ -58,7 +58,7 @@ class HistoryProcessIT {
         daemon = Daemon.of(HistoryProcessIT.class);
         javaOptions = Files.writeString(withoutBlanks.resolve("java-options"), "");
         daemon.setEnvironment("JPMXCFS_HISTORY_JAVA_OPTS", "@" + javaOptions);
-        daemon.setEnvironment("JPMXCFS_TEST_HISTORY_ON_REQUEST", "false");
+        daemon.startHistoryUnasked();
         daemon.startInForeground();
         Files.createDirectories(daemon.mount("nodes/node1/qemu-server"));
     }

@@ -132,6 +132,7 @@ public final class ObservedMachine implements AutoCloseable {
     /** Starts an observer, and waits until it records. */
     public Process observe(String... options) throws IOException {
         List<String> command = launcher("observe");
+        command.addAll(Daemon.HISTORY_ON_REQUEST);
         command.addAll(List.of(options));
         Process observer = start(command, "observer.log");
         Path log = root.resolve("observer.log");

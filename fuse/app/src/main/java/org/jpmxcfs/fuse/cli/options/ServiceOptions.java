@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cli.options;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Optional;
@@ -99,6 +100,9 @@ public final class ServiceOptions {
     @Option(names = "--write-method", paramLabel = "auto|mapped|calls|plain", hidden = true)
     private WriteMethod writeMethod = WriteMethod.AUTO;
 
+    @Option(names = "--history-delay", paramLabel = "DURATION", hidden = true)
+    private Duration historyDelay = NodeConfig.Services.HISTORY_DELAY;
+
     public boolean isInForeground() {
         return isInForeground;
     }
@@ -126,6 +130,7 @@ public final class ServiceOptions {
                 audit == null
                         ? List.of()
                         : audit.actions().stream().map(ActionKind::label).toList(),
-                alert.stream().distinct().sorted().map(ChangeMark::label).toList());
+                alert.stream().distinct().sorted().map(ChangeMark::label).toList(),
+                historyDelay);
     }
 }

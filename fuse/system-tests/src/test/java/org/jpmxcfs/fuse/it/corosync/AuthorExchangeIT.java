@@ -101,6 +101,7 @@ class AuthorExchangeIT {
                                         "observe",
                                         "--data-dir="
                                                 + cluster.lan().root(id).resolve("observed"))));
+        builder.command().addAll(Daemon.HISTORY_ON_REQUEST);
         builder.environment().put("JPMXCFS_JAVA_OPTS", Cluster.SMALL);
         Process observer = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         started.add(observer);

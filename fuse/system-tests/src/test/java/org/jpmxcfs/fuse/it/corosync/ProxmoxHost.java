@@ -324,6 +324,7 @@ final class ProxmoxHost implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of(line.replace("ExecStart=", "").split(" ")));
         words.set(0, Daemon.installLauncher().toString());
         words.removeIf(word -> word.startsWith("$"));
+        words.addAll(Daemon.HISTORY_ON_REQUEST);
         return words;
     }
 }

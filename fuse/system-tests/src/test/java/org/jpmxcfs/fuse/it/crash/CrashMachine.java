@@ -176,6 +176,7 @@ public final class CrashMachine implements AutoCloseable {
             throws IOException {
         List<String> all = new ArrayList<>(words);
         all.add("--write-method=" + method.name().toLowerCase(Locale.ROOT));
+        all.addAll(Daemon.HISTORY_ON_REQUEST);
         daemons.put(node, programs.serve(wrapper, all));
         running.add(node);
     }

@@ -56,7 +56,8 @@ final class ProgramHost {
                     Optional.empty(),
                     Optional.empty(),
                     List.of(),
-                    List.of());
+                    List.of(),
+                    Duration.ofDays(1));
 
     private final Map<TestNode, Node> running = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -109,7 +109,7 @@ class FootprintIT {
 
     /** Returns the output of the start. */
     private String startTrial() throws IOException {
-        type("start_traced jpmxcfs mount /mnt/trial --data-dir=/mnt/data");
+        type("start_traced jpmxcfs mount /mnt/trial --data-dir=/mnt/data --history-delay=1d");
         return type("await grep 'jpmxcfs: mounted on' /mnt/log");
     }
 
