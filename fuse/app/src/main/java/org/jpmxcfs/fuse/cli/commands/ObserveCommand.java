@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.cli.commands.service.NodeSwitch;
 import org.jpmxcfs.fuse.cli.commands.service.UnitOptions;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
+import org.jpmxcfs.fuse.cli.options.RootOption;
 import org.jpmxcfs.fuse.cli.options.ServiceOptions;
 import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -78,8 +79,7 @@ public final class ObserveCommand extends PrintingCommand {
 
     @Mixin private YesOption yes;
 
-    @Option(names = "--root", paramLabel = "DIR", defaultValue = "/", hidden = true)
-    private Path root; // only tests set it
+    @Mixin private RootOption system;
 
     @Override
     protected void run() throws IOException {
@@ -106,12 +106,12 @@ public final class ObserveCommand extends PrintingCommand {
                         .collect(Collectors.joining(" "));
         UnitOptions.requirePlain(options);
         if (options.isEmpty()) { // a restart with wrong ones would stop a working observer
-            ServiceUnit unit = new ServiceUnit(root, ServiceUnit.OBSERVER);
+            ServiceUnit unit = new ServiceUnit(system.path(), ServiceUnit.OBSERVER);
             UnitOptions.parse(unit.options())
                     .requireAccepted(
                             new ObserveCommand(), unit.defaults() + ", JPMXCFS_OBSERVE_OPTIONS");
         }
-        try (NodeSwitch units = new NodeSwitch(root, this::note)) {
+        try (NodeSwitch units = new NodeSwitch(system.path(), this::note)) {
             List<String> losses = units.lossesOfObserver(options);
             losses.forEach(this::note);
             if (!losses.isEmpty()) {
@@ -120,18 +120,18 @@ public final class ObserveCommand extends PrintingCommand {
             units.installObserver(options);
         }
         out.println(
-                new Systemctl(root).isRunning()
+                new Systemctl(system.path()).isRunning()
                         ? "observing; see 'jpmxcfs status' and 'jpmxcfs history'"
                         : "the observer will start at boot; systemd is not running now");
     }
 
     private void uninstall() throws IOException {
-        String stored = new ServiceUnit(root, ServiceUnit.OBSERVER).options();
+        String stored = new ServiceUnit(system.path(), ServiceUnit.OBSERVER).options();
         String history = UnitOptions.parse(stored).dataDir().orElse(dataDir.toString());
-        try (NodeSwitch units = new NodeSwitch(root, this::note)) {
+        try (NodeSwitch units = new NodeSwitch(system.path(), this::note)) {
             units.uninstallObserver();
         }
-        if (root.getParent() == null) {
+        if (system.path().getParent() == null) {
             try {
                 Node.withdrawObserver();
             } catch (IOException e) {

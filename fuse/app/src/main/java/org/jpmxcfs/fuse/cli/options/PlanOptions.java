@@ -23,14 +23,13 @@ public final class PlanOptions {
     @Mixin private YesOption yes;
     @Mixin public JsonOption json;
 
-    @Option(names = "--root", paramLabel = "DIR", defaultValue = "/", hidden = true)
-    private Path root; // only tests set it
+    @Mixin private RootOption system;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
     public Path root() {
-        return root;
+        return system.path();
     }
 
     public boolean isDryRun() {

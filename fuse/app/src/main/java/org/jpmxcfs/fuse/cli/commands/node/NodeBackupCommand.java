@@ -28,6 +28,7 @@ import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cli.options.PassphraseOption;
+import org.jpmxcfs.fuse.cli.options.RootOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -131,8 +132,7 @@ final class NodeBackupCommand extends PrintingCommand {
                             + " (default: ${DEFAULT-VALUE}).")
     private Duration warnAfter;
 
-    @Option(names = "--root", paramLabel = "DIR", defaultValue = "/", hidden = true)
-    private Path root; // only tests set it
+    @Mixin private RootOption system;
 
     @Mixin private NodeDirOption dataDir;
     @Mixin private NodeNameOption node;
@@ -148,11 +148,11 @@ final class NodeBackupCommand extends PrintingCommand {
         ArchiveWriter writer = writer();
         Instant now = Instant.now();
         boolean isRegular = directory != null || command != null;
-        Path recordFile = root.resolve(Path.of("/").relativize(BackupRecord.OF_SYSTEM));
+        Path recordFile = system.path().resolve(Path.of("/").relativize(BackupRecord.OF_SYSTEM));
         BackupRecord record = isRegular ? BackupRecord.begin(recordFile, now, warnAfter) : null;
         try (PrivateDirectory content = PrivateDirectory.in(data.path());
                 PrivateDirectory streamed = PrivateDirectory.in(data.path())) {
-            NodeFiles files = new NodeFiles(root, content.path());
+            NodeFiles files = new NodeFiles(system.path(), content.path());
             String name = nodeName(data);
             Manifest manifest =
                     files.copy(
@@ -201,10 +201,11 @@ final class NodeBackupCommand extends PrintingCommand {
         }
         if (directory != null) {
             directory = OutputFile.ofDirectory(directory);
-            MountPoints.requireMounted(directory, root.resolve(FSTAB));
+            MountPoints.requireMounted(directory, system.path().resolve(FSTAB));
         }
         if (isKept()) {
-            MountPoints.requireMounted(file.toAbsolutePath().normalize(), root.resolve(FSTAB));
+            MountPoints.requireMounted(
+                    file.toAbsolutePath().normalize(), system.path().resolve(FSTAB));
         }
     }
 
