@@ -505,7 +505,7 @@ class ClusterCommandTest {
     }
 
     private static String token(String node, int port) {
-        return new Token(node, "127.0.0.1", port, new byte[32], new byte[24], null).toText();
+        return new Token(node, "127.0.0.1", port, new byte[32], new byte[24], null, null).toText();
     }
 
     private CommandRun create(String name) {

@@ -522,7 +522,8 @@ class ClusterJoinTest {
 
     private String token(String node, byte[] authority) throws IOException {
         byte[] secret = new Invitations(tree).open(node, null, Duration.ofMinutes(10));
-        return new Token(node, "127.0.0.1", address.getPort(), authority, secret, null).toText();
+        return new Token(node, "127.0.0.1", address.getPort(), authority, secret, null, null)
+                .toText();
     }
 
     private CommandRun join(String directory, String token, String... options) {

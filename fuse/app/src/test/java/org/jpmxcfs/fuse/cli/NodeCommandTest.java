@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
-import org.jpmxcfs.fuse.cluster.stopped.NextStart;
+import org.jpmxcfs.fuse.cluster.stopped.PredictedStart;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -793,7 +793,7 @@ class NodeCommandTest {
     /** What a start of the restored machine does. */
     private String nextStart() throws Exception {
         Path conf = fresh.resolve("etc/corosync/corosync.conf");
-        return NextStart.of(data(fresh), "node1", conf).summary();
+        return PredictedStart.of(data(fresh), "node1", conf).summary();
     }
 
     private void backUp() throws IOException {

@@ -18,6 +18,7 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.raft.node.MarkFile;
@@ -48,7 +49,14 @@ record OpenStorage(DataDirectory data, Recovery.Opened opened, Optional<MarkFile
         OpenStorage node =
                 new OpenStorage(
                         data,
-                        new Recovery(data, SETTINGS, BootId.read(), clock, notices).open(marks),
+                        new Recovery(
+                                        data,
+                                        SETTINGS,
+                                        BootId.read(),
+                                        clock,
+                                        notices,
+                                        ProgressListener.NONE)
+                                .open(marks),
                         marks);
         try {
             if (marks.isPresent()) {

@@ -55,17 +55,10 @@ public final class Recovery {
     private final Examination examination;
     private Optional<MarkFile> marks = Optional.empty();
 
-    /** Works on a locked data directory. {@code notices} gets a paragraph about each repair. */
-    public Recovery(
-            DataDirectory data,
-            StorageSettings settings,
-            String bootId,
-            InstantSource clock,
-            Consumer<String> notices) {
-        this(data, settings, bootId, clock, notices, ProgressListener.NONE);
-    }
-
-    /** The same, and {@code progress} follows each pass over the journal. */
+    /**
+     * Works on a locked data directory. {@code notices} gets a paragraph about each repair. {@code
+     * progress} follows each pass over the journal.
+     */
     public Recovery(
             DataDirectory data,
             StorageSettings settings,

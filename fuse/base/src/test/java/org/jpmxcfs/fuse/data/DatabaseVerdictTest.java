@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.DatabaseFingerprint.Trace;
 import org.jpmxcfs.fuse.data.DatabaseVerdict.Continuation;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +70,8 @@ class DatabaseVerdictTest {
                         StoredNode.SETTINGS,
                         "boot-1",
                         InstantSource.system(),
-                        paragraph -> {});
+                        paragraph -> {},
+                        ProgressListener.NONE);
 
         // when
         StartFacts.Stored stored =

@@ -437,7 +437,8 @@ class EditedDatabaseTest {
                                 StoredNode.SETTINGS,
                                 "boot-1",
                                 InstantSource.system(),
-                                repairs::add)
+                                repairs::add,
+                                ProgressListener.NONE)
                         .open(Optional.of(marks));
 
         // then

@@ -23,6 +23,7 @@ import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.jpmxcfs.transport.raft.node.MemberMarks;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,7 +160,8 @@ class JournalRepairTest {
                 StoredNode.SETTINGS,
                 "boot-1",
                 InstantSource.system(),
-                notice -> {});
+                notice -> {},
+                ProgressListener.NONE);
     }
 
     /** Returns the index of the entry that becomes unreadable. */

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.jpmxcfs.transport.raft.node.MarkFile;
@@ -275,7 +276,8 @@ class PutBackDatabaseTest {
                 StoredNode.SETTINGS,
                 "boot-1",
                 InstantSource.system(),
-                told::add);
+                told::add,
+                ProgressListener.NONE);
     }
 
     private void assertTaken(String counts, String content) throws IOException {

@@ -34,7 +34,13 @@ record StartedNode(
         DataDirectory data = new DataDirectory(dir);
         List<String> told = new ArrayList<>();
         Recovery recovery =
-                new Recovery(data, StoredNode.SETTINGS, bootId, InstantSource.system(), told::add);
+                new Recovery(
+                        data,
+                        StoredNode.SETTINGS,
+                        bootId,
+                        InstantSource.system(),
+                        told::add,
+                        ProgressListener.NONE);
         Conf conf = host == null ? Conf.NONE : Conf.of(host);
         Optional<MarkFile> marks =
                 NodeState.isMember(data)

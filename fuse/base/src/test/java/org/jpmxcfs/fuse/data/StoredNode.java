@@ -65,7 +65,13 @@ public final class StoredNode implements AutoCloseable {
             throws IOException {
         this.dataDir = dataDir;
         Recovery.Opened opened =
-                new Recovery(new DataDirectory(dataDir), settings, bootId, clock, repairs::add)
+                new Recovery(
+                                new DataDirectory(dataDir),
+                                settings,
+                                bootId,
+                                clock,
+                                repairs::add,
+                                ProgressListener.NONE)
                         .open(Optional.empty());
         afterwards = opened.afterwards();
         journal = opened.journal();

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.cluster.stopped.NextStart;
+import org.jpmxcfs.fuse.cluster.stopped.PredictedStart;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.transport.Logged;
@@ -307,7 +307,8 @@ class DamageMatrixTest {
             assertEquals(before, names(dir), "a refusal changes nothing");
             return;
         }
-        StartDecision next = NextStart.of(new DataDirectory(dir), "node1", dir.resolve("none"));
+        StartDecision next =
+                PredictedStart.of(new DataDirectory(dir), "node1", dir.resolve("none"));
         assertNotEquals(StartDecision.Mode.REFUSED, next.mode(), next.summary());
         String expected = damage.origin == Origin.FLUSHED ? digestOfFlushed : digestOfBehind;
         try (StoredNode node = StoredNode.open(dir, damage.boot)) {

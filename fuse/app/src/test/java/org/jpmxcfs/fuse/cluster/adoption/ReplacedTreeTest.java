@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.cli.CommandRun;
-import org.jpmxcfs.fuse.cluster.stopped.NextStart;
+import org.jpmxcfs.fuse.cluster.stopped.PredictedStart;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -54,7 +54,7 @@ class ReplacedTreeTest {
             }
 
             // when
-            StartDecision next = NextStart.of(data, "node2", dir.resolve("none"));
+            StartDecision next = PredictedStart.of(data, "node2", dir.resolve("none"));
             List<Long> guests = guests(data);
 
             // then

@@ -119,7 +119,8 @@ class ReleasedPeerTest {
         byte[] secret = new Invitations(first.files).open("node2", null, Duration.ofHours(1));
         byte[] authority = Certificates.fingerprint(host.link().authority());
         return new ClusterJoin(
-                new Token("node2", host.address(), host.port(), authority, secret, null), 5410);
+                new Token("node2", host.address(), host.port(), authority, secret, null, null),
+                5410);
     }
 
     /** Further fields do no harm: that release ignores those that it does not know. */

@@ -117,7 +117,8 @@ public final class TestMembers {
                         member.stored.identity().port(),
                         Certificates.fingerprint(member.stored.identity().link().authority()),
                         secret,
-                        kind);
+                        kind,
+                        null);
         Path machine = machine(name);
         run(
                 "cluster",

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.fuse.cli.CommandRun;
-import org.jpmxcfs.fuse.cluster.stopped.NextStart;
+import org.jpmxcfs.fuse.cluster.stopped.PredictedStart;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
@@ -135,7 +135,7 @@ class ClusterTracesTest {
 
         // then
         assertTrue(StoppedMachine.files(machine).containsKey("firewall/100.fw"));
-        assertEquals(StartDecision.Mode.SINGLE, NextStart.of(data, "b", dir).mode());
+        assertEquals(StartDecision.Mode.SINGLE, PredictedStart.of(data, "b", dir).mode());
         CommandRun again = leave(machine);
         assertTrue(again.err().contains("is in no cluster"), again::toString);
     }

@@ -32,11 +32,6 @@ public record Token(
     /** Mail and editors add line ends, quotation marks, and the zeros of UTF-16. */
     private static final Pattern NO_PART_OF_IT = Pattern.compile("[^A-Za-z0-9_-]+");
 
-    public Token(
-            String node, String address, int port, byte[] authority, byte[] secret, Kind kind) {
-        this(node, address, port, authority, secret, kind, null);
-    }
-
     /** The token as one word of letters, digits, hyphens and underscores. */
     public String toText() {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(StatusJson.bytes(this));

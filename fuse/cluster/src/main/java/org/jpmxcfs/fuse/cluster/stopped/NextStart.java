@@ -52,17 +52,6 @@ public record NextStart(
         String outcome,
         boolean canServe) {
 
-    public static StartDecision of(DataDirectory data, String nodeName, Path hostConfig)
-            throws IOException {
-        return predict(
-                        data,
-                        nodeName,
-                        Conf.ofHost(hostConfig),
-                        Examination.Depth.PREDICTION,
-                        ProgressListener.NONE)
-                .decision();
-    }
-
     /** The prediction for a machine without a {@code corosync.conf}. */
     public static NextStart ofFiles(
             DataDirectory data, Examination.Depth depth, ProgressListener progress)

@@ -133,6 +133,7 @@ class EnrolmentTest {
                         token.port(),
                         token.authority(),
                         token.secret(),
+                        null,
                         null);
 
         // when
@@ -205,6 +206,7 @@ class EnrolmentTest {
                         good.port(),
                         good.authority(),
                         new byte[Invitations.SECRET_BYTES],
+                        null,
                         null);
 
         // when / then
@@ -219,6 +221,7 @@ class EnrolmentTest {
                                         good.port(),
                                         good.authority(),
                                         good.secret(),
+                                        null,
                                         null)));
         join(good);
     }
@@ -679,7 +682,13 @@ class EnrolmentTest {
         Token token = invite("node2");
         Token otherCluster =
                 new Token(
-                        "node2", token.address(), token.port(), new byte[32], token.secret(), null);
+                        "node2",
+                        token.address(),
+                        token.port(),
+                        new byte[32],
+                        token.secret(),
+                        null,
+                        null);
 
         // when / then
         assertRefused("cannot read the answer", () -> join(otherCluster));
@@ -758,7 +767,7 @@ class EnrolmentTest {
     private Token invite(String name, Kind kind) throws IOException {
         byte[] secret = new Invitations(files, CLOCK).open(name, kind, HOUR);
         byte[] authority = Certificates.fingerprint(founder.link().authority());
-        return new Token(name, "10.0.0.1", 5410, authority, secret, kind);
+        return new Token(name, "10.0.0.1", 5410, authority, secret, kind, null);
     }
 
     private MemberEnrolment desk(InstantSource clock) {

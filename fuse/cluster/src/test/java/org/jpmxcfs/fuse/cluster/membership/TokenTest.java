@@ -23,6 +23,7 @@ class TokenTest {
                     5410,
                     filled(32, 1),
                     filled(Invitations.SECRET_BYTES, -1),
+                    null,
                     null);
 
     @Test
@@ -62,15 +63,16 @@ class TokenTest {
         // when, then
         assertEquals(
                 65_535,
-                Token.parse(new Token("a", "b", 65_535, authority, secret, null).toText()).port());
+                Token.parse(new Token("a", "b", 65_535, authority, secret, null, null).toText())
+                        .port());
         for (Token token :
                 List.of(
-                        new Token("../a", "b", 1, authority, secret, null),
-                        new Token("a", "b\n}", 1, authority, secret, null),
-                        new Token("a", "b", 0, authority, secret, null),
-                        new Token("a", "b", 65_536, authority, secret, null),
-                        new Token("a", "b", 1, new byte[31], secret, null),
-                        new Token("a", "b", 1, authority, new byte[23], null))) {
+                        new Token("../a", "b", 1, authority, secret, null, null),
+                        new Token("a", "b\n}", 1, authority, secret, null, null),
+                        new Token("a", "b", 0, authority, secret, null, null),
+                        new Token("a", "b", 65_536, authority, secret, null, null),
+                        new Token("a", "b", 1, new byte[31], secret, null, null),
+                        new Token("a", "b", 1, authority, new byte[23], null, null))) {
             assertThrows(UserException.class, () -> Token.parse(token.toText()));
         }
     }

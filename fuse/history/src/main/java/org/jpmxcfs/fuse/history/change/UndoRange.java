@@ -54,11 +54,6 @@ public record UndoRange(
         return new UndoRange(first, last, node, isPartial, restoredTo);
     }
 
-    /** The range of an undo of whole changes. */
-    public UndoRange(long first, long last, Optional<String> numberedBy) {
-        this(first, last, numberedBy, false);
-    }
-
     /** Empty if the author is no undo. */
     public static Optional<UndoRange> of(Author by) {
         Matcher form = FORM.matcher(by.apiRequest());

@@ -62,12 +62,10 @@ public final class FaultOrigins {
     public record Result(
             Map<ConfigFault, ChangeHead> origins, List<ConfigFault> older, boolean isLimited) {}
 
-    /** Prepares one search. It leaves the check in a past state. */
-    public FaultOrigins(HistoryView view, Timeline timeline, IncrementalCheck check) {
-        this(view, timeline, check, ChangeFilter.ALL);
-    }
-
-    /** The same for a search among only some changes, such as those after an entry. */
+    /**
+     * Prepares one search among some changes, such as those after an entry. It leaves the check in
+     * a past state.
+     */
     public FaultOrigins(
             HistoryView view, Timeline timeline, IncrementalCheck check, ChangeFilter searched) {
         this.searched = searched;

@@ -16,11 +16,6 @@ public record UndoSelection(ChangeFilter filter, Subject subject, Set<Long> numb
         numbers = Set.copyOf(numbers);
     }
 
-    /** The whole changes that a filter selects. */
-    public static UndoSelection of(ChangeFilter filter) {
-        return new UndoSelection(filter, Subject.OfPath.EVERYTHING, Set.of());
-    }
-
     /**
      * Whether it is all that one user did in a period. That undo cleans up after the user. Any
      * other selection has everybody's work, so it keeps new guests that have disks.

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.past.OpenPast;
@@ -164,7 +165,7 @@ class FaultOriginsTest {
         IncrementalCheck check = IncrementalCheck.of(node.files(), "a");
         try (HistoryView view = HistoryView.temporary(node.data(), ProgressListener.NONE);
                 OpenPast past = OpenPast.of(node.data())) {
-            return new FaultOrigins(view, past.timeline(), check)
+            return new FaultOrigins(view, past.timeline(), check, ChangeFilter.ALL)
                     .of(check.faults(), shouldStop, ProgressListener.NONE);
         }
     }

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoBench.wholeChanges;
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -137,8 +138,7 @@ class DiskEditTest {
 
         bench.carryOut(
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(sinceStart()), SelectionPlan.Retry.NONE)
-                                .plan()));
+                        undo.ofAll(wholeChanges(sinceStart()), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(original, bench.tree());
     }
@@ -162,8 +162,7 @@ class DiskEditTest {
         assertContains("ct 104 still uses storage quick", restore("").toString());
         bench.carryOut(
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(sinceStart()), SelectionPlan.Retry.NONE)
-                                .plan()));
+                        undo.ofAll(wholeChanges(sinceStart()), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(renamed, bench.tree());
     }

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoBench.wholeChanges;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -91,7 +92,7 @@ class GoingBackModelTest {
         List<Long> ends = bench.changes().stream().map(change -> change.head().number()).toList();
         for (int i = 0; i < MOMENTS; i++) {
             long moment = pick(ends);
-            UndoSelection since = UndoSelection.of(ChangeFilter.after(moment, any -> true));
+            UndoSelection since = wholeChanges(ChangeFilter.after(moment, any -> true));
             UndoPlan undo =
                     bench.plan(planner -> planner.ofAll(since, SelectionPlan.Retry.NONE).plan());
             RestorationPlan restore = bench.restoration("", moment, false);

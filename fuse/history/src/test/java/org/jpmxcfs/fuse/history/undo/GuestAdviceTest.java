@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoBench.wholeChanges;
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -225,8 +226,7 @@ class GuestAdviceTest {
         UndoReport report =
                 UndoReport.preview(
                         bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(since), SelectionPlan.Retry.NONE)
-                                        .plan()));
+                                undo.ofAll(wholeChanges(since), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(
                 List.of("c: qm delsnapshot 103 s1", "c: qm migrate 103 a --online"), lines(report));

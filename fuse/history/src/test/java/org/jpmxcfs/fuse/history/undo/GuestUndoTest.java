@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoBench.wholeChanges;
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -348,8 +349,8 @@ class GuestUndoTest {
                         Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
 
         UndoPlan plan =
-                bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(ofAnna), SelectionPlan.Retry.NONE).plan());
+                bench.plan(
+                        undo -> undo.ofAll(wholeChanges(ofAnna), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of(), plan.skipped());
         assertTrue(plan.isEmpty());

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoBench.wholeChanges;
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -60,7 +61,7 @@ class SelectionUndoTest {
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of(), plan.skipped());
         assertEquals(5, plan.changes().size());
@@ -77,10 +78,10 @@ class SelectionUndoTest {
 
         bench.carryOut(
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
         UndoPlan again =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(before, bench.tree());
         assertTrue(again.isEmpty());
@@ -94,7 +95,7 @@ class SelectionUndoTest {
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertEquals(5, plan.skipped().size());
@@ -108,7 +109,7 @@ class SelectionUndoTest {
 
         bench.carryOut(
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
 
         assertContains("name: kept", bench.text(GUEST));
     }
@@ -121,12 +122,12 @@ class SelectionUndoTest {
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
         UndoPlan forced =
                 bench.plan(
                         true,
                         undo ->
-                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE)
                                         .plan());
 
         assertEquals(
@@ -147,7 +148,7 @@ class SelectionUndoTest {
         UndoReport report =
                 bench.carryOut(
                         bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE)
                                         .plan()));
 
         assertEquals(List.of("datacenter.cfg"), report.written());
@@ -161,7 +162,7 @@ class SelectionUndoTest {
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertContains(
@@ -177,7 +178,7 @@ class SelectionUndoTest {
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals("cipassword: made-up-2\n", wanted(plan, GUEST));
         assertEquals(
@@ -193,7 +194,7 @@ class SelectionUndoTest {
         bench.save(GUEST, "cores: 1\n");
         long first = bench.save(TOKEN, GUEST, "cores: 2\n");
         long last = bench.save(TOKEN, GUEST, "cores: 3\n");
-        String request = new UndoRange(first, last, Optional.empty()).request();
+        String request = new UndoRange(first, last, Optional.empty(), false).request();
         bench.save(
                 new Author(0, Author.NO_LOGIN, 7, "jpmxcfs", "root", request),
                 GUEST,
@@ -203,7 +204,7 @@ class SelectionUndoTest {
 
         UndoPlan again =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertContains(reason, bench.refusal(last));
         assertEquals(
@@ -219,10 +220,10 @@ class SelectionUndoTest {
 
         bench.carryOut(
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
         UndoPlan again =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals("cores: 1\n", bench.text(GUEST));
         assertTrue(again.isEmpty());
@@ -243,7 +244,7 @@ class SelectionUndoTest {
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(7, plan.changes().size());
         assertEquals(7, plan.files().actions().size());
@@ -259,7 +260,7 @@ class SelectionUndoTest {
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertContains(
@@ -278,15 +279,14 @@ class SelectionUndoTest {
         assertEquals(
                 2,
                 bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
-                                        .plan())
+                                undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan())
                         .changes()
                         .size());
         bench.save(GUEST.replace("103", "104"), "scsi0: san:104/vm-104-disk-0.raw\n");
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertEquals(2, plan.skipped().size());
@@ -301,7 +301,7 @@ class SelectionUndoTest {
                 bench.plan(
                         true,
                         undo ->
-                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
+                                undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE)
                                         .plan());
 
         assertTrue(plan.isEmpty());
@@ -317,7 +317,7 @@ class SelectionUndoTest {
 
         UndoPlan plan =
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(1, plan.files().actions().size());
         assertEquals(List.of(), plan.findings());
@@ -328,19 +328,17 @@ class SelectionUndoTest {
         assertEquals(
                 List.of(UndoPlan.NO_MATCH),
                 bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
-                                        .plan())
+                                undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan())
                         .notes());
         bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
         bench.carryOut(
                 bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
+                        undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(
                 List.of(),
                 bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(OF_TOKEN), SelectionPlan.Retry.NONE)
-                                        .plan())
+                                undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan())
                         .notes());
     }
 

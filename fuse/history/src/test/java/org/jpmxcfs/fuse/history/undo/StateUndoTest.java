@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoBench.wholeChanges;
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -92,8 +93,8 @@ class StateUndoTest {
                         Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
 
         UndoPlan all =
-                bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(ofAnna), SelectionPlan.Retry.NONE).plan());
+                bench.plan(
+                        undo -> undo.ofAll(wholeChanges(ofAnna), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of("datacenter.cfg"), paths(all.files()));
         assertTrue(all.notes().get(0).startsWith(UNKNOWN + " is runtime state"), all.toString());

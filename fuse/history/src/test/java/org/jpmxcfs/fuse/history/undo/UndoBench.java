@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.StoredNode;
@@ -239,7 +240,7 @@ final class UndoBench implements AutoCloseable {
     }
 
     UndoReport undoAll(ChangeFilter filter) throws IOException {
-        return undoAll(UndoSelection.of(filter));
+        return undoAll(wholeChanges(filter));
     }
 
     UndoReport undoAll(UndoSelection selection) throws IOException {
@@ -351,5 +352,10 @@ final class UndoBench implements AutoCloseable {
     @Override
     public void close() throws IOException {
         node.close();
+    }
+
+    /** The whole changes that a filter selects. */
+    public static UndoSelection wholeChanges(ChangeFilter filter) {
+        return new UndoSelection(filter, Subject.OfPath.EVERYTHING, Set.of());
     }
 }

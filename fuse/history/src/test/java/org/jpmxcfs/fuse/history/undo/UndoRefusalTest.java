@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoBench.wholeChanges;
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -113,9 +114,7 @@ class UndoRefusalTest {
         assertContains("a disk cannot shrink", bench.refusal(large));
         assertContains(
                 "a disk cannot shrink",
-                bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(since), SelectionPlan.Retry.NONE)
-                                        .plan())
+                bench.plan(undo -> undo.ofAll(wholeChanges(since), SelectionPlan.Retry.NONE).plan())
                         .skipped()
                         .get(0)
                         .reason());

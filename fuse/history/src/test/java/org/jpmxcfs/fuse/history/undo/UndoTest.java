@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.UndoBench.wholeChanges;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -226,8 +227,7 @@ class UndoTest {
         UndoReport report =
                 bench.carryOut(
                         bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(filter), SelectionPlan.Retry.NONE)
-                                        .plan()));
+                                undo.ofAll(wholeChanges(filter), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals("keyboard: de\nlanguage: en\n", bench.text(OPTIONS));
         assertFalse(bench.tree().containsKey(STORAGES));
@@ -236,8 +236,8 @@ class UndoTest {
                 List.of(overtaken),
                 report.skipped().stream().map(UndoReport.Listed::number).toList());
         UndoPlan again =
-                bench.plan(undo ->
-                        undo.ofAll(UndoSelection.of(filter), SelectionPlan.Retry.NONE).plan());
+                bench.plan(
+                        undo -> undo.ofAll(wholeChanges(filter), SelectionPlan.Retry.NONE).plan());
         assertTrue(again.isEmpty());
         assertEquals(
                 List.of(overtaken),
@@ -402,8 +402,7 @@ class UndoTest {
         UndoReport report =
                 bench.carryOut(
                         bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(filter), SelectionPlan.Retry.NONE)
-                                        .plan()));
+                                undo.ofAll(wholeChanges(filter), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(
                 List.of(last + " " + agent, first + " " + agent),
@@ -414,8 +413,7 @@ class UndoTest {
         assertEquals(
                 List.of(),
                 bench.plan(undo ->
-                                undo.ofAll(UndoSelection.of(filter), SelectionPlan.Retry.NONE)
-                                        .plan())
+                                undo.ofAll(wholeChanges(filter), SelectionPlan.Retry.NONE).plan())
                         .changes());
         assertEquals(List.of("datacenter: keyboard es -> de"), bench.preview(earlier));
     }

@@ -285,7 +285,7 @@ class GuestLivesTest {
                 7,
                 "jpmxcfs",
                 "root",
-                new UndoRange(number, number, Optional.empty()).request());
+                new UndoRange(number, number, Optional.empty(), false).request());
     }
 
     private boolean isSame(long index) throws IOException {

@@ -775,7 +775,7 @@ class HistoryViewTest {
         assertEquals(
                 "root | vm 103 db: undo of 3-5@pve1: memory 4096 -> 1\nann@pve | storage local: path /a -> /b\n",
                 told());
-        assertEquals("undo 3-5@pve1", new UndoRange(3, 5, Optional.of("pve1")).request());
+        assertEquals("undo 3-5@pve1", new UndoRange(3, 5, Optional.of("pve1"), false).request());
     }
 
     @Test

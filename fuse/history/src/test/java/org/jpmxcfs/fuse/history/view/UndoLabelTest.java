@@ -143,7 +143,8 @@ class UndoLabelTest {
         UndoNote note =
                 UndoNote.ofTab(
                         "ann@pve",
-                        new UndoRange(undone.number(), undone.number(), Optional.of("node3")),
+                        new UndoRange(
+                                undone.number(), undone.number(), Optional.of("node3"), false),
                         UndoneChanges.of(List.of(undone)),
                         List.of(intent(path, wanted)));
         story.later(Author.UNKNOWN).save(UndoNote.pathForTab("ann@pve"), json(note));

@@ -158,6 +158,7 @@ class ClusterGrowthIT {
                         good.port(),
                         good.authority(),
                         good.secret(),
+                        null,
                         null)
                 .toText();
     }
