@@ -100,12 +100,7 @@ public record HistoryTab(
         }
     }
 
-    /** One page of the changes that a user may see, in this node's history alone. */
-    public TabChanges changes(TabUser user, TabQuery query) throws IOException {
-        return changes(new TabRequests.ListChanges(user, query, List.of()));
-    }
-
-    /** The same up to the next gap that another node covers. */
+    /** One page of the changes that a user may see, up to the next gap that another node covers. */
     public TabChanges changes(TabRequests.ListChanges asked) throws IOException {
         Notes noted = notes.get();
         return read(noted, workMax, reader -> page(reader.view(), asked, noted));
@@ -137,16 +132,9 @@ public record HistoryTab(
     }
 
     /**
-     * Plans to undo what a change did to the configuration of a guest.
-     *
-     * @param only the settings to take back; empty for all
+     * Plans to undo what a change did to the configuration of a guest, and announces the undo if
+     * that is asked for.
      */
-    public TabUndo undo(TabUser user, long guest, long number, List<String> only)
-            throws IOException {
-        return undo(new TabRequests.PlanUndo(user, guest, number, only, false));
-    }
-
-    /** The same, and announces the undo if that is asked for. */
     public TabUndo undo(TabRequests.PlanUndo asked) throws IOException {
         return readForUndo(reader -> {
             GuestLife guest = present(reader.view(), asked.user(), asked.guest());
@@ -154,12 +142,10 @@ public record HistoryTab(
         });
     }
 
-    /** Plans to undo a whole change, of which the user sees at least a part. */
-    public TabPlan plan(TabUser user, long number) throws IOException {
-        return plan(new TabRequests.PlanWholeUndo(user, number, false));
-    }
-
-    /** The same, and announces the undo if that is asked for. */
+    /**
+     * Plans to undo a whole change, of which the user sees at least a part, and announces the undo
+     * if that is asked for.
+     */
     public TabPlan plan(TabRequests.PlanWholeUndo asked) throws IOException {
         return readForUndo(reader -> tree.readInOneLook(files -> planWhole(reader, files, asked)));
     }

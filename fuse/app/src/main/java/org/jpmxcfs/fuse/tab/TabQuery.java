@@ -44,22 +44,6 @@ public record TabQuery(
         kinds = Objects.requireNonNullElse(kinds, List.of());
     }
 
-    /** A query without a search, for all kinds. */
-    public TabQuery(
-            long guest,
-            String node,
-            String user,
-            String setting,
-            long since,
-            long until,
-            long before,
-            boolean destroyed,
-            int limit) {
-        this(
-                guest, node, user, setting, since, until, before, destroyed, limit, "", List.of(),
-                false);
-    }
-
     /** Whether it selects by what a change has written. */
     boolean isByContent() {
         return !search.isBlank() || !setting.isEmpty() || !kinds.isEmpty() || marked;

@@ -35,10 +35,6 @@ public record TabUser(
         refusedGuests = Objects.requireNonNullElse(refusedGuests, Set.of());
     }
 
-    public TabUser(String name, Map<String, Set<String>> privileges) {
-        this(name, privileges, Set.of(), Set.of());
-    }
-
     boolean isRoot() {
         return name.equals("root@pam");
     }

@@ -29,7 +29,8 @@ public final class SocketTarget implements FuzzTarget {
     }
 
     private static List<Request<?>> examples() {
-        TabUser user = new TabUser("ann@pve", Map.of("/vms/100", Set.of("VM.Audit")));
+        TabUser user =
+                new TabUser("ann@pve", Map.of("/vms/100", Set.of("VM.Audit")), Set.of(), Set.of());
         Map<String, String> addresses = Map.of("node2", "192.0.2.2");
         return List.of(
                 new Request.Status(),
@@ -42,7 +43,9 @@ public final class SocketTarget implements FuzzTarget {
                 new Request.Run(List.of("history", "100"), "/root", 80, true, false, "build"),
                 new TabRequests.ListChanges(
                         user,
-                        new TabQuery(100, "node1", "ann", "net", 1, 2, 3, false, 9),
+                        new TabQuery(
+                                100, "node1", "ann", "net", 1, 2, 3, false, 9, "", List.of(),
+                                false),
                         List.of(new Coverage.Period(1, 2, 3))),
                 new TabRequests.ListBlame(user, 100),
                 new TabRequests.PlanUndo(user, 100, 7, List.of("cores"), false),

@@ -1,5 +1,8 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.guestUndo;
+import static org.jpmxcfs.fuse.tab.TabAsks.listing;
+import static org.jpmxcfs.fuse.tab.TabAsks.wholeUndo;
 import static org.jpmxcfs.fuse.tab.TabStory.WEB;
 import static org.jpmxcfs.fuse.tab.TabStory.user;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -263,15 +266,16 @@ class AllowListTest {
                 assertThrows(RefusedException.class, () -> tab.blame(OWNER, 100));
 
         assertEquals(NOT_RECORDING + "the disk is full", refused.getMessage());
-        assertThrows(RefusedException.class, () -> tab.changes(OWNER, TabStory.ofGuest(100)));
+        assertThrows(
+                RefusedException.class, () -> tab.changes(listing(OWNER, TabStory.ofGuest(100))));
         assertEquals(List.of(), tab.periods());
     }
 
     @Test
     void shouldWarnWithTheRowsOfANodeWithoutQuorum() throws IOException {
-        TabChanges before = history.tab().changes(OWNER, TabStory.ofGuest(100));
+        TabChanges before = history.tab().changes(listing(OWNER, TabStory.ofGuest(100)));
 
-        TabChanges page = withoutQuorum().changes(OWNER, TabStory.ofGuest(100));
+        TabChanges page = withoutQuorum().changes(listing(OWNER, TabStory.ofGuest(100)));
 
         assertEquals(NOT_RECORDING + "no quorum", page.warning());
         assertEquals(List.of(page.warning(), TabStory.NOTE), page.notes());
@@ -285,10 +289,11 @@ class AllowListTest {
         HistoryTab tab = withoutQuorum();
         TabUser nobody = user("eve@pve", "/=");
 
-        List<Row> rows = tab.changes(nobody, TabStory.ofGuest(0)).changes();
+        List<Row> rows = tab.changes(listing(nobody, TabStory.ofGuest(0))).changes();
 
         assertEquals(List.of(), rows.stream().filter(row -> row.number() != 0).toList());
-        assertThrows(RefusedException.class, () -> tab.changes(nobody, TabStory.ofGuest(100)));
+        assertThrows(
+                RefusedException.class, () -> tab.changes(listing(nobody, TabStory.ofGuest(100))));
         assertThrows(RefusedException.class, () -> tab.blame(nobody, 100));
     }
 
@@ -299,9 +304,11 @@ class AllowListTest {
         RefusedException ofGuest =
                 assertThrows(
                         RefusedException.class,
-                        () -> tab.undo(OWNER, 100, numbers.get("both"), List.of()));
+                        () -> tab.undo(guestUndo(OWNER, 100, numbers.get("both"), List.of())));
         RefusedException ofPool =
-                assertThrows(RefusedException.class, () -> tab.plan(AUDITOR, numbers.get("pool")));
+                assertThrows(
+                        RefusedException.class,
+                        () -> tab.plan(wholeUndo(AUDITOR, numbers.get("pool"))));
 
         assertEquals(NOT_RECORDING + "no quorum", ofGuest.reason());
         assertEquals(NOT_RECORDING + "no quorum", ofPool.reason());
@@ -315,8 +322,8 @@ class AllowListTest {
     void shouldPlanNoRequestForAnotherGuestOrWithASecret() throws IOException {
         HistoryTab tab = history.tab();
 
-        TabUndo secret = tab.undo(OWNER, 100, numbers.get("note"), List.of());
-        TabUndo part = tab.undo(OWNER, 100, numbers.get("both"), List.of());
+        TabUndo secret = tab.undo(guestUndo(OWNER, 100, numbers.get("note"), List.of()));
+        TabUndo part = tab.undo(guestUndo(OWNER, 100, numbers.get("both"), List.of()));
 
         assertEquals(1, secret.forRoot().size());
         assertFalse(secret.toString().contains("SECRET"), secret::toString);
@@ -328,10 +335,15 @@ class AllowListTest {
         HistoryTab tab = history.tab();
 
         RefusedException hidden =
-                assertThrows(RefusedException.class, () -> tab.plan(OWNER, numbers.get("pool")));
+                assertThrows(
+                        RefusedException.class,
+                        () -> tab.plan(wholeUndo(OWNER, numbers.get("pool"))));
 
         assertEquals("there is no change " + numbers.get("pool"), hidden.reason());
-        assertTrue(tab.plan(OWNER, numbers.get("both")).reason().endsWith("undone separately"));
+        assertTrue(
+                tab.plan(wholeUndo(OWNER, numbers.get("both")))
+                        .reason()
+                        .endsWith("undone separately"));
     }
 
     /** The planner may edit more than the change did, as if it had planned for another change. */

@@ -80,7 +80,9 @@ class ObjectPrivilegesTest {
             for (String path : paths) {
                 for (String privilege : privileges) {
                     if (mayRead(
-                            new TabUser("c@pve", Map.of(path, Set.of(privilege))), rule.getKey())) {
+                            new TabUser(
+                                    "c@pve", Map.of(path, Set.of(privilege)), Set.of(), Set.of()),
+                            rule.getKey())) {
                         enough.add(path + "=" + privilege);
                     }
                 }

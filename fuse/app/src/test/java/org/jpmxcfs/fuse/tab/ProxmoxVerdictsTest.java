@@ -1,5 +1,8 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.listing;
+import static org.jpmxcfs.fuse.tab.TabAsks.plainQuery;
+import static org.jpmxcfs.fuse.tab.TabAsks.wholeUndo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -97,7 +100,7 @@ class ProxmoxVerdictsTest {
 
     @Test
     void shouldShowEachUserTheObjectsThatProxmoxLetsThatUserRead() throws IOException {
-        TabQuery ofNode = new TabQuery(0, "node1", "", "", 0, 0, 0, false, 0);
+        TabQuery ofNode = plainQuery(0, "node1", "", "", 0, 0, 0, false, 0);
         List<Row> onNode = rows(author, ofNode);
         assertEquals(5, onNode.size());
 
@@ -199,11 +202,13 @@ class ProxmoxVerdictsTest {
             for (Map.Entry<Long, String> change : changes.entrySet()) {
                 String name = verdict.user().name() + " " + change.getValue();
                 if (verdict.readable().contains(change.getValue())) {
-                    assertFalse(tab.plan(verdict.user(), change.getKey()).steps().isEmpty(), name);
+                    assertFalse(
+                            tab.plan(wholeUndo(verdict.user(), change.getKey())).steps().isEmpty(),
+                            name);
                 } else {
                     assertThrows(
                             RefusedException.class,
-                            () -> tab.plan(verdict.user(), change.getKey()),
+                            () -> tab.plan(wholeUndo(verdict.user(), change.getKey())),
                             name);
                 }
             }
@@ -216,7 +221,7 @@ class ProxmoxVerdictsTest {
             List<Row> all = rows(verdict, filter("", ""));
             List<Long> numbers = all.stream().map(Row::number).distinct().limit(2).toList();
 
-            List<Row> page = rows(verdict, new TabQuery(0, "", "", "", 0, 0, 0, false, 2));
+            List<Row> page = rows(verdict, plainQuery(0, "", "", "", 0, 0, 0, false, 2));
 
             assertEquals(2, numbers.size(), verdict.user().name());
             assertEquals(
@@ -275,7 +280,7 @@ class ProxmoxVerdictsTest {
                     assertThrows(RefusedException.class, () -> tab.blame(user, id), name);
                     assertThrows(
                             RefusedException.class,
-                            () -> tab.changes(user, TabStory.ofGuest(id)),
+                            () -> tab.changes(listing(user, TabStory.ofGuest(id))),
                             name);
                 }
             }
@@ -287,12 +292,12 @@ class ProxmoxVerdictsTest {
     }
 
     private static TabQuery filter(String user, String setting) {
-        return new TabQuery(0, "", user, setting, 0, 0, 0, false, 0);
+        return plainQuery(0, "", user, setting, 0, 0, 0, false, 0);
     }
 
     /** The rows of the first page, which must have no secret. */
     private List<Row> rows(Verdict verdict, TabQuery query) throws IOException {
-        List<Row> rows = tab.changes(verdict.user(), query).changes();
+        List<Row> rows = tab.changes(listing(verdict.user(), query)).changes();
         assertFalse(rows.toString().contains("SECRET"), verdict.user().name());
         return rows;
     }

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.listing;
+import static org.jpmxcfs.fuse.tab.TabAsks.plainQuery;
 import static org.jpmxcfs.fuse.tab.TabStory.WEB;
 import static org.jpmxcfs.fuse.tab.TabStory.ofGuest;
 import static org.jpmxcfs.fuse.tab.TabStory.user;
@@ -132,7 +134,7 @@ class TabChangesTest {
     @Test
     void shouldNotTellAHiddenNameByTheFilter() throws IOException {
         history.save("bob@pve", WEB, "cores: 1\n");
-        TabQuery byBob = new TabQuery(100, "", "BOB", "", 0, 0, 0, false, 0);
+        TabQuery byBob = plainQuery(100, "", "BOB", "", 0, 0, 0, false, 0);
 
         assertEquals(1, rows(ADMIN, byBob).size());
         assertEquals(List.of(), rows(OWNER, byBob));
@@ -201,10 +203,10 @@ class TabChangesTest {
         long time = rows(ADMIN, ALL).get(0).time();
         history.save("a@pve", "datacenter.cfg", "keyboard: de\n");
 
-        List<Row> ofNode = rows(ADMIN, new TabQuery(0, "node2", "", "", 0, 0, 0, false, 0));
-        List<Row> ofSetting = rows(ADMIN, new TabQuery(0, "", "", "mem", 0, 0, 0, false, 0));
-        List<Row> ofTime = rows(ADMIN, new TabQuery(0, "", "", "", time, time, 0, false, 0));
-        List<Row> destroyed = rows(ADMIN, new TabQuery(0, "", "", "", 0, 0, 0, true, 0));
+        List<Row> ofNode = rows(ADMIN, plainQuery(0, "node2", "", "", 0, 0, 0, false, 0));
+        List<Row> ofSetting = rows(ADMIN, plainQuery(0, "", "", "mem", 0, 0, 0, false, 0));
+        List<Row> ofTime = rows(ADMIN, plainQuery(0, "", "", "", time, time, 0, false, 0));
+        List<Row> destroyed = rows(ADMIN, plainQuery(0, "", "", "", 0, 0, 0, true, 0));
 
         assertEquals(List.of("vm 101 db"), ofNode.stream().map(Row::object).toList());
         assertEquals(
@@ -226,7 +228,8 @@ class TabChangesTest {
         long before = 0;
         do {
             TabChanges page =
-                    tab.changes(OWNER, new TabQuery(100, "", "", "", 0, 0, before, false, 60));
+                    tab.changes(
+                            listing(OWNER, plainQuery(100, "", "", "", 0, 0, before, false, 60)));
             assertTrue(page.changes().size() <= 60);
             page.changes().forEach(row -> paged.add(row.number()));
             before = page.older();
@@ -496,6 +499,6 @@ class TabChangesTest {
     }
 
     private List<Row> rows(TabUser user, TabQuery query) throws IOException {
-        return history.tab().changes(user, query).changes();
+        return history.tab().changes(listing(user, query)).changes();
     }
 }

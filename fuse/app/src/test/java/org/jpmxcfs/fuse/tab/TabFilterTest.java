@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.listing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,7 +47,7 @@ class TabFilterTest {
             TabQuery query =
                     new TabQuery(100, "", "", "", 0, 0, 0, false, 50, search, List.of(), false);
 
-            assertEquals(count, node.tab().changes(user, query).changes().size());
+            assertEquals(count, node.tab().changes(listing(user, query)).changes().size());
         }
     }
 
@@ -86,11 +87,11 @@ class TabFilterTest {
             List<String> kinds = kind.isEmpty() ? List.of() : List.of(kind);
             TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 50, search, kinds, false);
             node.save("alice@pve", "user.cfg", "group:interns:::\n");
-            assertFalse(node.tab().changes(user, query).hasUnsearched());
+            assertFalse(node.tab().changes(listing(user, query)).hasUnsearched());
 
             node.save("alice@pve", "user.cfg", Names.ofBytes(RemovedContent.ofSize(80)));
 
-            assertEquals(isSaid, node.tab().changes(user, query).hasUnsearched());
+            assertEquals(isSaid, node.tab().changes(listing(user, query)).hasUnsearched());
         }
     }
 
@@ -105,7 +106,7 @@ class TabFilterTest {
 
             TabUser user = TabStory.user("bob@pve", "/=Sys.Audit /vms/777=VM.Audit");
             List<String> descriptions =
-                    node.tab().changes(user, TabStory.ofGuest(777)).changes().stream()
+                    node.tab().changes(listing(user, TabStory.ofGuest(777))).changes().stream()
                             .map(row -> row.display().description())
                             .toList();
 
@@ -124,8 +125,8 @@ class TabFilterTest {
             TabQuery next =
                     new TabQuery(0, "", "", "", 0, 0, number, false, 50, "x", List.of(), false);
 
-            assertTrue(node.tab().changes(user, searching("x", false)).hasUnsearched());
-            assertFalse(node.tab().changes(user, next).hasUnsearched());
+            assertTrue(node.tab().changes(listing(user, searching("x", false))).hasUnsearched());
+            assertFalse(node.tab().changes(listing(user, next)).hasUnsearched());
         }
     }
 
@@ -211,7 +212,9 @@ class TabFilterTest {
 
     private static List<String> summaries(TabStory node, TabUser user, TabQuery query)
             throws IOException {
-        return node.tab().changes(user, query).changes().stream().map(Row::summary).toList();
+        return node.tab().changes(listing(user, query)).changes().stream()
+                .map(Row::summary)
+                .toList();
     }
 
     @Test
@@ -225,7 +228,9 @@ class TabFilterTest {
 
             assertEquals(
                     List.of("applied"),
-                    node.tab().changes(user, query).changes().stream().map(Row::summary).toList());
+                    node.tab().changes(listing(user, query)).changes().stream()
+                            .map(Row::summary)
+                            .toList());
         }
     }
 }

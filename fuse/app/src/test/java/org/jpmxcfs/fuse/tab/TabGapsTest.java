@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.listing;
+import static org.jpmxcfs.fuse.tab.TabAsks.plainQuery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -96,8 +98,8 @@ class TabGapsTest {
         story.later(ClusterStory.worker("bob@pve", "")).save("datacenter.cfg", "keyboard: de\n");
         story.later(task).save(TabStory.WEB, "cores: 3\n");
 
-        TabQuery all = new TabQuery(0, "", "", "", 0, 0, cursor, false, 50);
-        List<Row> rows = nodes.get(0).tab().changes(USER, all).changes();
+        TabQuery all = plainQuery(0, "", "", "", 0, 0, cursor, false, 50);
+        List<Row> rows = nodes.get(0).tab().changes(listing(USER, all)).changes();
 
         assertEquals(List.of("alice@pve", "user0@pve"), rows.stream().map(Row::user).toList());
     }
@@ -257,8 +259,8 @@ class TabGapsTest {
 
         TabUser auditor =
                 TabStory.user("root@pam", "/=Sys.Audit /vms/0=VM.Audit /vms/100=VM.Audit");
-        TabQuery destroyed = new TabQuery(0, "", "", "", 0, 0, 0, true, 50);
-        List<Row> rows = nodes.get(0).tab().changes(auditor, destroyed).changes();
+        TabQuery destroyed = plainQuery(0, "", "", "", 0, 0, 0, true, 50);
+        List<Row> rows = nodes.get(0).tab().changes(listing(auditor, destroyed)).changes();
         List<String> gaps =
                 history().out().lines().filter(line -> line.contains("not recorded")).toList();
 
@@ -338,7 +340,7 @@ class TabGapsTest {
 
     private TabChanges page(int node, long cursor, int limit, long since, List<Period> elsewhere)
             throws IOException {
-        TabQuery query = new TabQuery(100, "", "", "", since, 0, cursor, false, limit);
+        TabQuery query = plainQuery(100, "", "", "", since, 0, cursor, false, limit);
         return nodes.get(node).tab().changes(new TabRequests.ListChanges(USER, query, elsewhere));
     }
 

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.guestUndo;
+import static org.jpmxcfs.fuse.tab.TabAsks.wholeUndo;
 import static org.jpmxcfs.fuse.tab.TabStory.WEB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -414,9 +416,16 @@ class TabPerlTest {
                 TabRequests.ListBlame.class, asked -> tab.blame(asked.user(), asked.guest()));
         handlers.answer(
                 TabRequests.PlanUndo.class,
-                asked -> tab.undo(asked.user(), asked.guest(), asked.change(), asked.only()));
+                asked ->
+                        tab.undo(
+                                guestUndo(
+                                        asked.user(),
+                                        asked.guest(),
+                                        asked.change(),
+                                        asked.only())));
         handlers.answer(
-                TabRequests.PlanWholeUndo.class, asked -> tab.plan(asked.user(), asked.change()));
+                TabRequests.PlanWholeUndo.class,
+                asked -> tab.plan(wholeUndo(asked.user(), asked.change())));
         return handlers;
     }
 

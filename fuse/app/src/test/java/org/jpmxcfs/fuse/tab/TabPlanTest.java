@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.guestUndo;
+import static org.jpmxcfs.fuse.tab.TabAsks.wholeUndo;
 import static org.jpmxcfs.fuse.tab.TabStory.WEB;
 import static org.jpmxcfs.fuse.tab.TabStory.user;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -163,7 +165,7 @@ class TabPlanTest {
         history.save("a@pve", path, head + before.replace('~', '\n') + "\n");
         long change = history.save("a@pve", path, head + after.replace('~', '\n') + "\n\n");
         TabUser reader = user("a@pve", "/=Sys.Audit,Sys.Syslog /*=" + AUDIT + " /vms/100=VM.Audit");
-        return history.tab().plan(reader, change);
+        return history.tab().plan(wholeUndo(reader, change));
     }
 
     @Test
@@ -171,7 +173,7 @@ class TabPlanTest {
         history.save("a@pve", "firewall/cluster.fw", "[RULES]\nIN DROP -source dc/renamed\n");
         long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
 
-        assertEquals(1, history.tab().plan(OWNER, change).steps().size());
+        assertEquals(1, history.tab().plan(wholeUndo(OWNER, change)).steps().size());
     }
 
     /** The versions are before the change, after it, after a later one, and after its undo. */
@@ -192,7 +194,7 @@ class TabPlanTest {
         history.save("a@pve", FIREWALL, rules(now));
 
         if (isUndone) {
-            assertTrue(history.tab().plan(OWNER, change).undone());
+            assertTrue(history.tab().plan(wholeUndo(OWNER, change)).undone());
         } else {
             assertTrue(refusal(OWNER, change).reason().contains("cannot be undone"));
         }
@@ -216,8 +218,8 @@ class TabPlanTest {
                                 },
                                 null));
 
-        assertEquals(1, tab.plan(AUDITOR, grant).steps().size());
-        assertEquals(1, tab.undo(AUDITOR, 100, edit, List.of()).requests().size());
+        assertEquals(1, tab.plan(wholeUndo(AUDITOR, grant)).steps().size());
+        assertEquals(1, tab.undo(guestUndo(AUDITOR, 100, edit, List.of())).requests().size());
         assertEquals(2, roundTrips.get());
     }
 
@@ -227,14 +229,14 @@ class TabPlanTest {
         String saved = BOB + "role:Old:VM.Audit:\n";
         long change = history.save("a@pve", "user.cfg", saved + "acl:1:/:bob@pve:NoAccess:\n");
 
-        TabPlan plan = history.tab().plan(AUDITOR, change);
+        TabPlan plan = history.tab().plan(wholeUndo(AUDITOR, change));
         history.save("a@pve", "user.cfg", saved);
 
         assertEquals(
                 "set /access/acl delete=1 path=/ roles=NoAccess users=bob@pve",
                 text(plan.steps().stream().map(TabPlan.Step::call).toList()));
         assertEquals(1, plan.objects().size());
-        assertTrue(history.tab().plan(AUDITOR, change).undone());
+        assertTrue(history.tab().plan(wholeUndo(AUDITOR, change)).undone());
     }
 
     private static String rules(String names) {
@@ -248,7 +250,7 @@ class TabPlanTest {
         history.save("a@pve", "user.cfg", "role:R:VM.Audit,VM.Clone:\n");
         history.save("a@pve", "user.cfg", "role:R:VM.Audit,VM.Backup,VM.Clone:\n");
 
-        assertTrue(history.tab().plan(AUDITOR, change).undone());
+        assertTrue(history.tab().plan(wholeUndo(AUDITOR, change)).undone());
     }
 
     @Test
@@ -256,7 +258,7 @@ class TabPlanTest {
         long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
         HistoryTab tab = history.tab();
         String path = UndoNote.pathForTab(OWNER.name());
-        TabPlan preview = tab.plan(OWNER, change);
+        TabPlan preview = tab.plan(wholeUndo(OWNER, change));
         assertEquals(Optional.empty(), tab.tree().read(path));
 
         assertEquals(preview, tab.plan(new TabRequests.PlanWholeUndo(OWNER, change, true)));
@@ -278,7 +280,7 @@ class TabPlanTest {
         Map<String, String> in = Map.of("type", "in", "action", "DROP", "enable", "1");
         Map<String, String> out = Map.of("type", "out", "action", "DROP", "enable", "0");
 
-        List<TabPlan.Step> steps = history.tab().plan(OWNER, change).steps();
+        List<TabPlan.Step> steps = history.tab().plan(wholeUndo(OWNER, change)).steps();
 
         assertEquals(
                 List.of(List.of(in), List.of(out, in)),
@@ -294,7 +296,7 @@ class TabPlanTest {
         long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
         history.save("a@pve", FIREWALL, "");
 
-        assertTrue(history.tab().plan(OWNER, change).undone());
+        assertTrue(history.tab().plan(wholeUndo(OWNER, change)).undone());
     }
 
     @Test
@@ -306,7 +308,7 @@ class TabPlanTest {
         history.save("a@pve", "user.cfg", BOB + "role:R:VM.Audit:\n");
 
         assertTrue(refusal.contains("role R was created again"), refusal);
-        assertTrue(history.tab().plan(AUDITOR, change).undone());
+        assertTrue(history.tab().plan(wholeUndo(AUDITOR, change)).undone());
     }
 
     @Test
@@ -333,8 +335,8 @@ class TabPlanTest {
 
         assertTrue(refusal(AUDITOR, pool).getMessage().contains("SECRET"));
         assertFalse(refusal(ofPool, pool).getMessage().contains("SECRET"));
-        assertEquals(2, history.tab().plan(AUDITOR, both).steps().size());
-        assertFalse(history.tab().plan(ofPool, both).toString().contains("SECRET"));
+        assertEquals(2, history.tab().plan(wholeUndo(AUDITOR, both)).steps().size());
+        assertFalse(history.tab().plan(wholeUndo(ofPool, both)).toString().contains("SECRET"));
     }
 
     @Test
@@ -344,17 +346,17 @@ class TabPlanTest {
         history.save("a@pve", WEB, "cipassword: SECRET\n");
         long migration =
                 story.later(story.task("a@pve", "qmigrate 100")).move(WEB, moved).lastIndex();
-        String whilePresent = history.tab().plan(AUDITOR, migration).reason();
+        String whilePresent = history.tab().plan(wholeUndo(AUDITOR, migration)).reason();
         long destruction =
                 story.later(story.task("a@pve", "qmdestroy 100")).delete(moved).lastIndex();
 
         assertEquals("VM 100 (web) was migrated, which is not an edit of settings", whilePresent);
         assertEquals(
                 "VM 100 (web) was destroyed later",
-                history.tab().plan(AUDITOR, migration).reason());
+                history.tab().plan(wholeUndo(AUDITOR, migration)).reason());
         assertEquals(
                 "it destroyed VM 100 (web), and the tab cannot restore a guest",
-                history.tab().plan(AUDITOR, destruction).reason());
+                history.tab().plan(wholeUndo(AUDITOR, destruction)).reason());
         assertEquals("there is no change " + migration, refusal(OWNER, migration).reason());
     }
 
@@ -362,7 +364,7 @@ class TabPlanTest {
     void shouldSayThatTheContentIsRedacted() throws IOException {
         long change = history.save("a@pve", WEB, Names.ofBytes(RemovedContent.ofSize(80)));
 
-        String reason = history.tab().plan(OWNER, change).reason();
+        String reason = history.tab().plan(wholeUndo(OWNER, change)).reason();
 
         assertTrue(reason.endsWith(" is redacted or unreadable"), reason);
     }
@@ -382,11 +384,12 @@ class TabPlanTest {
 
         assertEquals(
                 "it also changed something that you have no permission to see",
-                history.tab().plan(OWNER, story.lastIndex()).reason());
+                history.tab().plan(wholeUndo(OWNER, story.lastIndex())).reason());
     }
 
     private RefusedException refusal(TabUser user, long change) {
-        return assertThrows(RefusedException.class, () -> history.tab().plan(user, change));
+        return assertThrows(
+                RefusedException.class, () -> history.tab().plan(wholeUndo(user, change)));
     }
 
     private static String text(List<Call> calls) {

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.guestUndo;
+import static org.jpmxcfs.fuse.tab.TabAsks.listing;
 import static org.jpmxcfs.fuse.tab.TabStory.WEB;
 import static org.jpmxcfs.fuse.tab.TabStory.user;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -154,7 +156,7 @@ class TabReadingTest {
     void shouldShowADefaultOnlyWhileItsGuestExists() throws IOException {
         history.save("a@pve", WEB, "cores: 1\nonboot: 1\n");
         long edit = history.save("a@pve", WEB, "cores: 1\n");
-        TabUndo preview = history.tab().undo(ADMIN, 100, edit, List.of());
+        TabUndo preview = history.tab().undo(guestUndo(ADMIN, 100, edit, List.of()));
         history.story().later(ClusterStory.VIM).delete(WEB);
 
         List<Row> rows = rows(ADMIN, "");
@@ -353,6 +355,6 @@ class TabReadingTest {
 
     private List<Row> rows(TabUser user, String search) throws IOException {
         TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 0, search, List.of(), false);
-        return history.tab().changes(user, query).changes();
+        return history.tab().changes(listing(user, query)).changes();
     }
 }

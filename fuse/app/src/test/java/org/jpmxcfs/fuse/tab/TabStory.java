@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.plainQuery;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +33,11 @@ record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
             String[] parts = entry.split("=", 2);
             byPath.put(parts[0], Set.copyOf(List.of(parts[1].split(",", -1))));
         }
-        return new TabUser(name, byPath);
+        return new TabUser(name, byPath, Set.of(), Set.of());
     }
 
     static TabQuery ofGuest(long id) {
-        return new TabQuery(id, "", "", "", 0, 0, 0, false, 0);
+        return plainQuery(id, "", "", "", 0, 0, 0, false, 0);
     }
 
     /** Settings with only their names and values, as the files have them. */

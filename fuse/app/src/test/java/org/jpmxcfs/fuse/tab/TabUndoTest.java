@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.tab;
 
+import static org.jpmxcfs.fuse.tab.TabAsks.guestUndo;
 import static org.jpmxcfs.fuse.tab.TabStory.WEB;
 import static org.jpmxcfs.fuse.tab.TabStory.user;
 import static org.jpmxcfs.fuse.tab.TabStory.written;
@@ -47,7 +48,7 @@ class TabUndoTest {
         history.save("a@pve", WEB, "cores: 4\nmemory: 512\nonboot: 1\n");
         history.story().later(ClusterStory.VIM).move(WEB, ClusterStory.vm("node2", 100));
 
-        TabUndo plan = history.tab().undo(OWNER, 100, change, List.of());
+        TabUndo plan = history.tab().undo(guestUndo(OWNER, 100, change, List.of()));
 
         assertEquals("/nodes/node2/qemu/100", plan.route());
         assertEquals("1ad35b1e740bda2e038e336ceef9c57b44f90b83", plan.digest());
@@ -63,7 +64,8 @@ class TabUndoTest {
         long change = history.save("a@pve", WEB, "cores: 4\n");
         history.save("a@pve", WEB, "cores: 8\n");
 
-        TabUndo plan = history.tab().undo(OWNER, 100, change, List.of("ipconfig0", "args"));
+        TabUndo plan =
+                history.tab().undo(guestUndo(OWNER, 100, change, List.of("ipconfig0", "args")));
 
         assertEquals(List.of(Map.of("ipconfig0", "ip=dhcp")), plan.requests());
         assertEquals(List.of("args"), plan.forRoot().stream().map(Setting::name).toList());
@@ -80,7 +82,7 @@ class TabUndoTest {
                         Map.of("delete", "net0"),
                         Map.of("scsi1", DISK + ",size=1G"),
                         Map.of("cores", "1")),
-                history.tab().undo(OWNER, 100, change, List.of()).requests());
+                history.tab().undo(guestUndo(OWNER, 100, change, List.of())).requests());
     }
 
     @Test
@@ -110,7 +112,7 @@ class TabUndoTest {
         String refusal =
                 assertThrows(
                                 RefusedException.class,
-                                () -> history.tab().undo(OWNER, 100, change, List.of()))
+                                () -> history.tab().undo(guestUndo(OWNER, 100, change, List.of())))
                         .getMessage();
 
         assertTrue(
@@ -143,7 +145,7 @@ class TabUndoTest {
         long change = history.save("a@pve", WEB, "name: web\n");
 
         for (TabUser user : List.of(OWNER, ROOT)) {
-            TabUndo plan = history.tab().undo(user, 100, change, List.of());
+            TabUndo plan = history.tab().undo(guestUndo(user, 100, change, List.of()));
 
             boolean isSent = user.isRoot() ? isSentByRoot : isSentByOwner;
             assertEquals(isSent ? List.of(Map.of(name, value)) : List.of(), plan.requests());
@@ -177,7 +179,7 @@ class TabUndoTest {
         history.save("a@pve", WEB, name + ": a\n");
         long change = history.save("a@pve", WEB, name + ": b\n");
 
-        assertEquals(reason, history.tab().undo(OWNER, 100, change, List.of()).reason());
+        assertEquals(reason, history.tab().undo(guestUndo(OWNER, 100, change, List.of())).reason());
     }
 
     @Test
@@ -221,7 +223,7 @@ class TabUndoTest {
         long change = history.save("a@pve", WEB, after.replace('|', '\n'));
         history.save("carol@pve", WEB, present.replace('|', '\n'));
 
-        TabUndo plan = history.tab().undo(OWNER, 100, change, List.of());
+        TabUndo plan = history.tab().undo(guestUndo(OWNER, 100, change, List.of()));
 
         assertTrue(plan.undone());
         assertEquals(List.of(), plan.requests());
@@ -237,7 +239,7 @@ class TabUndoTest {
         long change = history.save("a@pve", WEB, "cores: 2\nmemory: 512\n");
         history.save("carol@pve", WEB, "cores: 2\nmemory: 512\n\n[PENDING]\nmemory: 2048\n");
 
-        TabUndo plan = history.tab().undo(OWNER, 100, change, List.of());
+        TabUndo plan = history.tab().undo(guestUndo(OWNER, 100, change, List.of()));
 
         assertFalse(plan.undone());
         assertEquals(List.of(Map.of("cores", "1")), plan.requests());
@@ -256,7 +258,7 @@ class TabUndoTest {
     private String refusal(TabUser user, long guest, long number) {
         return assertThrows(
                         RefusedException.class,
-                        () -> history.tab().undo(user, guest, number, List.of()))
+                        () -> history.tab().undo(guestUndo(user, guest, number, List.of())))
                 .getMessage();
     }
 }

@@ -219,11 +219,16 @@ class OneHistoryIT {
         TabUser root =
                 new TabUser(
                         "root@pam",
-                        Map.of("/", privileges, "/vms/0", privileges, "/vms/103", privileges));
+                        Map.of("/", privileges, "/vms/0", privileges, "/vms/103", privileges),
+                        Set.of(),
+                        Set.of());
         TabChanges page =
                 daemon.askAsTab(
                         new TabRequests.ListChanges(
-                                root, new TabQuery(0, "", "", "", 0, 0, 0, false, 200), List.of()));
+                                root,
+                                new TabQuery(
+                                        0, "", "", "", 0, 0, 0, false, 200, "", List.of(), false),
+                                List.of()));
         TabBlame blame = daemon.askAsTab(new TabRequests.ListBlame(root, 103));
         // What came with a redacted version has no known change; the guest's node always has one.
         String placedBy =
