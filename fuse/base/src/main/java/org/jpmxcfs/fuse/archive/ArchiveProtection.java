@@ -66,23 +66,38 @@ public final class ArchiveProtection {
 
     private boolean runCheck(Instant now, BooleanSupplier shouldStop) throws IOException {
         trees.deleteDamaged();
-        List<ArchiveCheck.Fault> faults;
-        try (Timeline source = archive.openJournal()) {
-            ProgressListener progress = StoppedException.when(shouldStop);
-            faults = archive.checkBefore(source).faults(record -> progress.advance(record, record));
-        }
+        List<ArchiveCheck.Fault> faults = findFaults(shouldStop);
         List<Path> damaged = faults.stream().map(ArchiveCheck.Fault::file).distinct().toList();
         // A reader that has asked for the check may have seen a gap that is gone.
         if (checkNote.isRequested() || !damaged.equals(checkNote.damagedFiles())) {
             faults.forEach(fault -> LOG.warn(fault.sentence()));
-            files.noteOtherRecords(
-                    faults.stream().mapToLong(ArchiveCheck.Fault::lastIndex).max().orElse(0));
-            archive.closeRecords();
-            trees.reset();
+            discardDerived(faults);
         }
+        // Only now: after a crash, the former note lets the next check discard the rest.
         checkNote.store(damaged, now);
+        // The state takes the damaged files from that note, and a damaged base gets no index.
         archive.readState();
         archive.index(shouldStop);
         return true;
+    }
+
+    private List<ArchiveCheck.Fault> findFaults(BooleanSupplier shouldStop) throws IOException {
+        try (Timeline source = archive.openJournal()) {
+            ProgressListener progress = StoppedException.when(shouldStop);
+            return archive.checkBefore(source).faults(record -> progress.advance(record, record));
+        }
+    }
+
+    /**
+     * Discards what was derived from the records before some were damaged or put back: the index on
+     * disk, the open writer with its list of segments, and which segments have been tried for a
+     * whole tree. These three do not depend on each other.
+     */
+    private void discardDerived(List<ArchiveCheck.Fault> faults) throws IOException {
+        long lastGapIndex =
+                faults.stream().mapToLong(ArchiveCheck.Fault::lastIndex).max().orElse(0);
+        files.noteOtherRecords(lastGapIndex);
+        archive.closeRecords();
+        trees.reset();
     }
 }
