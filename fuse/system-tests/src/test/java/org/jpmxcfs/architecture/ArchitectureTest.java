@@ -416,7 +416,7 @@ class ArchitectureTest {
                 .and()
                 .doNotHaveSimpleName("SnapshotFiles")
                 .and()
-                .doNotHaveSimpleName("DatabaseFingerprint")
+                .doNotHaveSimpleName("ReachedMarker")
                 .should()
                 .callMethod(Files.class, "move", Path.class, Path.class, CopyOption[].class)
                 .because("a crash must leave the old file or the new one: use DurableFiles")
