@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.it.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.testing.Checkout;
@@ -37,6 +39,7 @@ class HangingSyncsIT {
             Path bootId = Files.writeString(daemon.beside("boot-id"), UUID.randomUUID().toString());
             prepare(daemon.with("--boot-id-file=" + bootId));
             daemon.startInForeground();
+            assertWritesPlainFiles(daemon);
             Files.writeString(
                     daemon.mount("synced"),
                     "kept",
@@ -126,6 +129,17 @@ class HangingSyncsIT {
         // The library cannot intercept the sync of a mapped segment.
         daemon.with("--write-method=plain");
         daemon.setEnvironment("JPMXCFS_JAVA_OPTS", Cluster.SMALL);
+    }
+
+    /** Otherwise no sync would hang. Only a plain segment has no space allocated in advance. */
+    private static void assertWritesPlainFiles(Daemon daemon) throws IOException {
+        try (Stream<Path> files = Files.list(daemon.data("journal"))) {
+            Path segment =
+                    files.filter(file -> file.toString().endsWith(".cq4"))
+                            .findFirst()
+                            .orElseThrow();
+            assertTrue(Files.size(segment) < 64 << 10, segment + " is allocated in advance");
+        }
     }
 
     private static Path hanging(Daemon daemon) {
