@@ -13,7 +13,6 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLServerSocket;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class SilentPeerTest {
     private static final int RECEIVE_BYTES = 64 << 10;
     private static final long SHORT_MILLIS = 500;
-    private static final long LONG_MILLIS = 4_000; // for this thread, which answers
+    private static final long SILENCE_NANOS = Times.patient().silenceNanos();
 
     private final TestCluster cluster = new TestCluster();
     private final LinkIdentity silent = cluster.identity(2);
@@ -92,31 +91,28 @@ class SilentPeerTest {
 
     @Test
     void shouldKeepAConnectionThatAnswers() throws IOException {
-        try (SSLServerSocket server = RawTls.listen(silent);
-                TestNode one = impatient(LONG_MILLIS)) {
-            one.connect(memberAt(server.getLocalPort()));
-            RawLink control = RawLink.welcomed(server, cluster.id);
-
-            long begin = System.nanoTime();
-            while (System.nanoTime() - begin < TimeUnit.MILLISECONDS.toNanos(LONG_MILLIS + 500)) {
-                Frame.Ping ping = assertInstanceOf(Frame.Ping.class, control.read());
-                control.write(new Frame.Pong(ping.nanos()));
+        try (TestNode one = new TestNode(cluster.identity(1));
+                RawLink link = dialledBy(one)) {
+            for (long nanos = 0; nanos < 2 * SILENCE_NANOS; nanos += LinkSettings.QUIET_NANOS) {
+                answerPing(link);
+                pass(one, LinkSettings.QUIET_NANOS);
             }
 
+            answerPing(link);
             assertTrue(one.links.status().get(2).roundTripNanos() > 0);
         }
     }
 
     @Test
     void shouldTestAnIdleConnectionAndCloseItWithoutAnAnswer() throws IOException {
-        try (SSLServerSocket server = RawTls.listen(silent);
-                TestNode one = new TestNode(cluster.identity(1))) {
-            one.connect(memberAt(server.getLocalPort()));
-            RawLink idle = RawLink.welcomed(server, cluster.id);
-            idle.write(new Frame.Pong(assertInstanceOf(Frame.Ping.class, idle.read()).nanos()));
+        try (TestNode one = new TestNode(cluster.identity(1));
+                RawLink idle = dialledBy(one)) {
+            answerPing(idle);
 
+            pass(one, LinkSettings.QUIET_NANOS);
             assertInstanceOf(Frame.Ping.class, idle.read());
 
+            pass(one, SILENCE_NANOS);
             idle.awaitEnd();
         }
     }
@@ -212,6 +208,29 @@ class SilentPeerTest {
             one.awaitUp(2);
             assertEquals(1, log.count("refused node1 at 127.0.0.1: "), "lines in an hour");
         }
+    }
+
+    /** The only connection of a node. Nothing listens afterwards, so no MTU probe causes a ping. */
+    private RawLink dialledBy(TestNode node) throws IOException {
+        try (SSLServerSocket server = RawTls.listen(silent)) {
+            node.connect(memberAt(server.getLocalPort()));
+            return RawLink.welcomed(server, cluster.id);
+        }
+    }
+
+    /** Returns when the node has read the answer. */
+    private static void answerPing(RawLink link) throws IOException {
+        link.write(new Frame.Pong(assertInstanceOf(Frame.Ping.class, link.read()).nanos()));
+        link.write(new Frame.Ping(5));
+        assertEquals(new Frame.Pong(5), link.read());
+    }
+
+    /** Advances the time of a node's links. */
+    private static void pass(TestNode node, long nanos) {
+        node.onLoop(() -> {
+            node.links.nanos += nanos;
+            node.links.tickSoon();
+        });
     }
 
     private TestNode impatient(long silenceMillis) throws IOException {
