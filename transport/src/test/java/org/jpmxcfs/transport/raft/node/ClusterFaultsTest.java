@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.raft.node;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.jpmxcfs.transport.raft.node.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -55,7 +56,7 @@ class ClusterFaultsTest {
                     victim.state().flush();
                 }
                 victim.kill();
-                load.awaitMore(100);
+                cluster.clock().hurry(() -> load.awaitMore(100));
                 victim.start();
             }
             cluster.awaitQuorum();
@@ -74,13 +75,13 @@ class ClusterFaultsTest {
             target.stop();
             TestNode mover = cluster.follower();
             mover.sequencer().setTargets(mutation -> targetId);
-            long startNanos = cluster.network().clock().nanos();
+            long startNanos = cluster.clock().nanos();
 
             for (int i = 0; i < 12; i++) {
                 assertTrue(mover.submit("guest" + i).isDone());
             }
 
-            long waitedNanos = cluster.network().clock().nanos() - startNanos;
+            long waitedNanos = cluster.clock().nanos() - startNanos;
             assertTrue(waitedNanos < RaftSettings.LEASE_NANOS, waitedNanos + " ns");
         }
     }
@@ -105,9 +106,9 @@ class ClusterFaultsTest {
             AtomicInteger turn = new AtomicInteger();
             cluster.network().disturb(5, 10);
             Load load = new Load(8, () -> cluster.anySequencer(turn.getAndIncrement()));
-            load.awaitMore(100);
+            cluster.clock().hurry(() -> load.awaitMore(100));
             cluster.network().cut(cluster.leader().id());
-            load.awaitMore(100);
+            cluster.clock().hurry(() -> load.awaitMore(100));
             cluster.network().heal();
             load.awaitMore(200);
 
@@ -125,7 +126,7 @@ class ClusterFaultsTest {
             for (int i = 0; i < 50; i++) {
                 assertTrue(leader.submit("a" + i).isDone());
             }
-            awaitWithoutHearing(cluster);
+            cluster.clock().pass(SECONDS.toNanos(1)); // the leader then keeps no entries for it
             dropAll(leader);
             late.start();
             late.state().refuseInstall(true);
@@ -142,13 +143,6 @@ class ClusterFaultsTest {
             late.start();
             cluster.awaitAgreement(List.of("before", "a0", "a49", "after"));
         }
-    }
-
-    /** Until the leader keeps its journal for that node no more. */
-    private static void awaitWithoutHearing(TestCluster cluster) {
-        PacedClock clock = cluster.network().clock();
-        long end = clock.nanos() + 1_000_000_000L;
-        await("silence", () -> clock.nanos() - end >= 0);
     }
 
     private static void dropAll(TestNode leader) throws Exception {
@@ -265,7 +259,7 @@ class ClusterFaultsTest {
                 callers.add(threads.submit(() -> hanging.submit("with quorum")));
 
                 // then
-                await("cached modes are told", () -> quorums.contains(false));
+                cluster.clock().hurryUntil("cached modes are told", () -> quorums.contains(false));
                 assertTrue(sequencer.acceptsChanges());
                 callers.add(threads.submit(() -> hanging.submit("without")));
                 await("it says why", () -> sequencer.trouble().orElse("").startsWith("the disk"));
@@ -306,6 +300,7 @@ class ClusterFaultsTest {
                 // then
                 assertEquals(Refusal.BUSY, callers.take().get());
                 node.sequencer().prepareStop();
+                cluster.clock().pass(SECONDS.toNanos(5));
                 for (int i = 0; i < RaftSettings.REQUEST_COUNT_MAX; i++) {
                     assertEquals(Refusal.TIMED_OUT, callers.take().get());
                 }
@@ -332,9 +327,10 @@ class ClusterFaultsTest {
             full.sequencer().restart();
             await("quorum", () -> full.status().quorate());
             long term = full.status().term();
-            Thread.sleep(1500); // longer than the pause before a full disk is tried again
+            cluster.clock().pass(SECONDS.toNanos(2)); // a full disk is tried again after 1 s
 
             // then
+            assertTrue(full.submit("b").isDone());
             assertEquals(term, full.status().term());
         }
     }

@@ -72,13 +72,13 @@ class ClusterSequencerTest {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             TestNode lonely = cluster.leader();
             cluster.network().cut(lonely.id());
-            await("quorum is lost", () -> !lonely.sequencer().isQuorate());
+            cluster.clock().hurryUntil("quorum is lost", () -> !lonely.sequencer().isQuorate());
 
-            long began = cluster.network().clock().nanos();
+            long began = cluster.clock().nanos();
             Outcome outcome = lonely.submit("a");
 
             assertEquals(Refusal.NO_QUORUM, outcome.refusal());
-            long took = cluster.network().clock().nanos() - began;
+            long took = cluster.clock().nanos() - began;
             assertTrue(took < TimeUnit.SECONDS.toNanos(1), took + " ns");
             assertEquals(1, lonely.sequencer().quorumLossesLastDay());
         }

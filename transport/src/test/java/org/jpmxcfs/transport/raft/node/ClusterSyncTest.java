@@ -69,6 +69,7 @@ class ClusterSyncTest {
                 CompletableFuture<Outcome> fsync = writeAndSyncOwnDisk(writer);
 
                 cluster.network().cut(writer.id());
+                cluster.clock().hurryUntil("quorum is lost", () -> !writer.sequencer().isQuorate());
 
                 assertEquals(Refusal.TIMED_OUT, fsync.get().refusal());
                 assertEquals(Refusal.NO_QUORUM, writer.sequencer().sync().refusal());

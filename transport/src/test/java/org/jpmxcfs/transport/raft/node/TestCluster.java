@@ -51,6 +51,8 @@ final class TestCluster implements AutoCloseable {
             node.submitNanos(TimeUnit.MILLISECONDS.toNanos(1500));
             node.start();
         }
+        cluster.clock()
+                .hurryUntil("an election", () -> cluster.up().anyMatch(n -> n.status().term() > 0));
         cluster.awaitQuorum();
         return cluster;
     }
@@ -81,6 +83,10 @@ final class TestCluster implements AutoCloseable {
 
     MemoryNetwork network() {
         return network;
+    }
+
+    PacedClock clock() {
+        return network.clock();
     }
 
     /** The nodes that are up, one after the other. */

@@ -13,7 +13,6 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.SnapshotMetadata;
-import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.transport.Durability;
 
 /** A member whose process can die and start again: its disk is a directory and a journal. */
@@ -99,8 +98,7 @@ final class TestNode {
         MarkFile marks = marks();
         long replayTo = marks.settle(journal, state.appliedIndex());
         replay(replayTo);
-        ScheduledThreadPoolExecutor thread =
-                new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("n" + id()));
+        ScheduledThreadPoolExecutor thread = network.clock().newLoop("n" + id());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         sequencer =
                 new ClusterSequencer(
