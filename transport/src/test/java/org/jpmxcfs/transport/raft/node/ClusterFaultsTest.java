@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.jpmxcfs.transport.raft.node.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -416,17 +415,41 @@ class ClusterFaultsTest {
     @Test
     void shouldNotTakeTheWordOfANodeThatLostPower() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
-            TestNode cut = cluster.follower();
-            assertTrue(cluster.leader().submit("a").isDone());
-            cut.kill();
+            // given a change that only the leader and one follower have stored
+            TestNode leader = cluster.leader();
+            TestNode forgetful = cluster.follower();
+            TestNode behind =
+                    cluster.nodes().stream()
+                            .filter(node -> node != leader && node != forgetful)
+                            .findFirst()
+                            .orElseThrow();
+            assertTrue(leader.submit("before").isDone()); // after all syncs of the start
+            cluster.awaitAgreement(List.of("before"));
+            behind.kill();
+            assertTrue(leader.submit("a").isDone());
+            long index = leader.state().appliedIndex();
 
-            cut.losePower();
-            cut.start();
+            // when that follower loses it, and is a majority with the node that never had it
+            leader.kill();
+            forgetful.kill();
+            forgetful.losePower();
+            assertTrue(forgetful.journal().lastIndex() < index, "it has synced the change");
+            forgetful.start();
+            behind.start();
+            cluster.clock().pass(10 * RaftSettings.ELECTION_NANOS_MAX);
 
-            await("it caught up", () -> !cut.status().doubtful() && cut.status().quorate());
-            assertTrue(cut.submit("b").isDone());
-            assertNull(cut.sequencer().sync().refusal());
-            cluster.awaitAgreement(List.of("a", "b"));
+            // then they elect nobody
+            assertTrue(forgetful.status().doubtful());
+            assertEquals(0, forgetful.status().leader());
+            assertEquals(0, behind.status().leader());
+
+            // and the leader brings the change back
+            leader.start();
+            cluster.awaitQuorum();
+            await("it is trusted again", () -> !forgetful.status().doubtful());
+            assertTrue(forgetful.submit("b").isDone());
+            assertTrue(forgetful.sequencer().sync().isDone());
+            cluster.awaitAgreement(List.of("before", "a", "b"));
         }
     }
 }
