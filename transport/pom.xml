@@ -60,6 +60,24 @@
             <FOR_TESTS_MALLOC_PERTURB_>165</FOR_TESTS_MALLOC_PERTURB_>
           </environmentVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>computing,${test.excluded}</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>computing</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>computing</groups>
+              <argLine>${test.jvm.computing}</argLine>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- Tests of a whole node use the IPC client of this module's tests. -->
       <plugin>

@@ -90,6 +90,7 @@ class OverloadTest {
 
     @Test
     @Tag("slow")
+    @Tag("computing") // only C2 uses the processor's instructions for AES
     void shouldNotElectAnybodyUnderAFlood() throws Exception {
         // given
         long term = nodes.get(0).status().term();
