@@ -1,19 +1,15 @@
 package org.jpmxcfs.fuse.cli.options;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.machine.DaemonWait;
+import org.jpmxcfs.fuse.machine.PmxcfsCalls;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -26,55 +22,31 @@ final class ObservedMount implements SharedFiles {
     /** Longer than Corosync usually takes to form a new membership. */
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(15);
 
-    private static final ExecutorService READERS =
-            Executors.newCachedThreadPool(work -> {
-                Thread thread = new Thread(work, "read of pmxcfs");
-                thread.setDaemon(true);
-                return thread;
-            });
-
+    private final PmxcfsCalls pmxcfs;
     private final MountedFiles files;
     private final Duration answerWithin;
     private boolean hasWritten;
-
-    @FunctionalInterface
-    private interface Read<T> {
-        T make() throws IOException;
-    }
 
     ObservedMount(Path point) {
         this(point, ANSWER_WITHIN);
     }
 
     ObservedMount(Path point, Duration answerWithin) {
+        this.pmxcfs = new PmxcfsCalls(point, answerWithin);
         this.files = new MountedFiles(point);
         this.answerWithin = answerWithin;
     }
 
-    private <T> T inTime(String path, Read<T> read) throws IOException {
-        if (hasWritten) {
-            return read.make();
-        }
+    private <T> T inTime(String path, DaemonWait.Call<T> read) throws IOException {
         try {
-            return READERS.submit(read::make).get(answerWithin.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException silent) {
+            return hasWritten ? read.run() : pmxcfs.brief(read);
+        } catch (PmxcfsCalls.NoAnswerException silent) {
             throw new UserException(
                     "%s/%s: pmxcfs has not answered for %d s, probably because a write waits for Corosync; see 'pvecm status', and try again"
                             .formatted(
                                     files.mountPoint(),
                                     Printable.name(path),
                                     answerWithin.toSeconds()));
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException(
-                    "the read of " + Printable.path(path) + " was interrupted");
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof IOException cause) {
-                throw cause;
-            } else if (failed.getCause() instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException(failed);
         }
     }
 
