@@ -39,7 +39,6 @@ import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.status.AuthorStatus;
 import org.jpmxcfs.fuse.status.NodeStatus;
-import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
@@ -88,15 +87,14 @@ public record HistoryTab(
             AuthorStatus authors = status.order().authors();
             List<String> remarks = authors == null ? List.of() : authors.remarks();
             Optional<String> reason = status.whyNotRecording();
-            // Without quorum pmxcfs stands still, so its observer has all that it has.
-            if (reason.equals(PmxcfsState.NO_QUORUM.trouble())) {
+            Optional<PmxcfsState> pmxcfs = status.pmxcfsState();
+            if (pmxcfs.equals(Optional.of(PmxcfsState.NO_QUORUM))) {
                 return new Notes(
                         Optional.of("pmxcfs has no quorum (see 'pvecm status' there)"),
                         false,
                         remarks);
             }
-            boolean isObserver = status.order().mode() == OrderStatus.Mode.OBSERVER;
-            return new Notes(reason, isObserver && reason.isPresent(), remarks);
+            return new Notes(reason, pmxcfs.isPresent() && reason.isPresent(), remarks);
         }
     }
 

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Mode;
 import org.jpmxcfs.fuse.status.PmxcfsState;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -195,18 +196,22 @@ class GapTest {
 
     @Test
     void shouldLetTheTabShowTheRowsOfAnObserverThatLacksOnlyQuorum() {
-        String noQuorum = PmxcfsState.NO_QUORUM.trouble().orElseThrow();
-        String hung = PmxcfsState.HUNG.trouble().orElseThrow();
-
         assertEquals(
                 new HistoryTab.Notes(
                         Optional.of("pmxcfs has no quorum (see 'pvecm status' there)"),
                         false,
                         List.of()),
-                HistoryTab.Notes.of(TestStatus.of(Mode.OBSERVER, false, noQuorum)));
-        assertEquals(
-                new HistoryTab.Notes(Optional.of(hung), true, List.of()),
-                HistoryTab.Notes.of(TestStatus.of(Mode.OBSERVER, false, hung)));
+                HistoryTab.Notes.of(
+                        TestStatus.of(
+                                OrderStatus.ofObserver(PmxcfsState.NO_QUORUM),
+                                false,
+                                "any words")));
+        for (PmxcfsState state : List.of(PmxcfsState.HUNG, PmxcfsState.AHEAD)) {
+            assertEquals(
+                    new HistoryTab.Notes(Optional.of("any words"), true, List.of()),
+                    HistoryTab.Notes.of(
+                            TestStatus.of(OrderStatus.ofObserver(state), false, "any words")));
+        }
     }
 
     @Test

@@ -8,24 +8,12 @@ final class TestStatus {
     private TestStatus() {}
 
     static NodeStatus of(OrderStatus.Mode mode, boolean isQuorate, String trouble) {
+        return of(OrderStatus.alone(mode), isQuorate, trouble);
+    }
+
+    static NodeStatus of(OrderStatus order, boolean isQuorate, String trouble) {
         return new NodeStatus(
-                null,
-                null,
-                isQuorate,
-                trouble,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                OrderStatus.alone(mode));
+                null, null, isQuorate, trouble, null, null, null, null, null, null, null, null,
+                null, null, null, null, null, order);
     }
 }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The state of a node at one moment. Unknown values are null or empty: the status may come from a
@@ -256,15 +255,18 @@ public record NodeStatus(
         return order.mode() == OrderStatus.Mode.LOCAL ? Optional.empty() : fault();
     }
 
+    /** Empty unless the node is an observer. */
+    public Optional<PmxcfsState> pmxcfsState() {
+        return order.pmxcfs() == null && order.mode() == OrderStatus.Mode.OBSERVER
+                ? Optional.of(PmxcfsState.ofTrouble(isSaid(trouble) ? trouble : ""))
+                : Optional.ofNullable(order.pmxcfs());
+    }
+
     /**
      * Why the mount beside an observer cannot even be read; empty if it can, and on other nodes.
      */
     public Optional<String> whyPmxcfsIsUnusable() {
-        return Stream.of(PmxcfsState.values())
-                .filter(state -> !state.isReadable())
-                .flatMap(state -> state.trouble().stream())
-                .filter(text -> text.equals(trouble))
-                .findFirst();
+        return pmxcfsState().filter(state -> !state.isReadable()).flatMap(PmxcfsState::trouble);
     }
 
     private Optional<String> fault() {

@@ -15,12 +15,14 @@ import java.util.Optional;
  * @param cluster the cluster as this node sees it; null for a single node
  * @param members the members of that cluster; empty for a single node
  * @param authors which nodes report their users; null unless Corosync connects several nodes
+ * @param pmxcfs null unless the node is an observer; read it by {@link NodeStatus#pmxcfsState}
  */
 public record OrderStatus(
         Mode mode,
         Cluster cluster,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Member> members,
-        @JsonInclude(JsonInclude.Include.NON_NULL) AuthorStatus authors) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) AuthorStatus authors,
+        @JsonInclude(JsonInclude.Include.NON_NULL) PmxcfsState pmxcfs) {
     /** What orders the changes. Programs rely on the names in JSON. */
     public enum Mode {
         /** The node itself. */
@@ -48,11 +50,15 @@ public record OrderStatus(
     }
 
     public OrderStatus(Mode mode, Cluster cluster, List<Member> members) {
-        this(mode, cluster, members, null);
+        this(mode, cluster, members, null, null);
     }
 
     public OrderStatus with(Optional<AuthorStatus> exchange) {
-        return new OrderStatus(mode, cluster, members, exchange.orElse(null));
+        return new OrderStatus(mode, cluster, members, exchange.orElse(null), pmxcfs);
+    }
+
+    public static OrderStatus ofObserver(PmxcfsState pmxcfs) {
+        return new OrderStatus(Mode.OBSERVER, null, List.of(), null, pmxcfs);
     }
 
     /** A node without a cluster, or a past state. */
