@@ -12,7 +12,6 @@ import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cluster.adoption.AdoptionTask;
 import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
-import org.jpmxcfs.fuse.cluster.observer.HashRelay;
 import org.jpmxcfs.fuse.cluster.observer.ObservedNode;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
 import org.jpmxcfs.fuse.cluster.ordering.ReplaceableSequencer;
@@ -80,7 +79,6 @@ final class NodeEngine extends NodePart
     private final NodeConfig config;
     private final NodeStorage storage;
     private final StatusEntries entries;
-    private final PmxcfsCalls pmxcfs; // used only by an observer
     private final Optional<AuditTrail.Relay> relay;
     private final ReplaceableSequencer sequencer;
     private final Optional<NodeMetrics> metrics;
@@ -109,15 +107,10 @@ final class NodeEngine extends NodePart
         completeSwitchover(notices);
         membership = new AtomicReference<>(MemberList.single(config.nodeName()));
         entries = new StatusEntries(nodeName(), () -> System.nanoTime() / NANOS_PER_SECOND);
-        pmxcfs = new PmxcfsCalls(config.place());
         ordering = newOrdering(mode, member);
         started(() -> ordering.close()); // whichever is in use by then
         register(() -> ordering.stopSyncing());
-        relay =
-                ordering instanceof ObservedNode observer
-                        ? Optional.of(
-                                new HashRelay(entries, newReportStore(), observer::otherNodes))
-                        : Optional.empty();
+        relay = ordering.newRelay(entries);
         sequencer = new ReplaceableSequencer(ordering.sequencer());
         metrics =
                 config.services().isMeasured()
@@ -167,10 +160,7 @@ final class NodeEngine extends NodePart
         }
         // The message is ordered, so what is served after it is no older than what this node served
         // before it stopped. Without quorum only the old state is available.
-        // Beside pmxcfs, that program's words would report a restart of it.
-        String text =
-                config.observed().isEmpty() ? "starting cluster log" : "starting the observer";
-        Mutation.LogMessage message = logMessage(PRIORITY_INFO, text);
+        Mutation.LogMessage message = logMessage(PRIORITY_INFO, ordering.startLine());
         if (sequencer.submit(message, Processes.self()).refusal() == Refusal.NO_QUORUM) {
             offer(message);
         }
@@ -243,9 +233,7 @@ final class NodeEngine extends NodePart
 
     /** The status entries that reach the other nodes, for one thread. */
     ReportStore newReportStore() {
-        return config.observed().isPresent()
-                ? new ReportStore.OfPmxcfs(pmxcfs)
-                : new ReportStore.OfDaemon(entries);
+        return ordering.newReportStore(entries);
     }
 
     /** Counts and times the changes; empty if no service uses them. */
@@ -260,7 +248,7 @@ final class NodeEngine extends NodePart
 
     /** Whether only this node changes the tree. */
     boolean isSingle() {
-        return mode == Mode.SINGLE && config.observed().isEmpty();
+        return ordering instanceof SingleNode;
     }
 
     /**
@@ -320,8 +308,7 @@ final class NodeEngine extends NodePart
                         LogText.name(Names.ofText(new AuthorText().user(by))),
                         "jpmxcfs",
                         LogText.message(Names.ofText(text)));
-        if (ordering instanceof ObservedNode observer) {
-            observer.sendToPmxcfs(line);
+        if (ordering.passOn(line)) {
             return;
         }
         Outcome outcome = sequencer.submit(line, by);
@@ -426,8 +413,7 @@ final class NodeEngine extends NodePart
                     storage.journal(),
                     storage.materializer(),
                     config.observed().get(),
-                    pmxcfs,
-                    newReportStore());
+                    new PmxcfsCalls(config.place()));
         }
         if (config.engine() != Engine.LOCAL
                 && (stored.isPresent() || storage.lostMembership().isEmpty())) {

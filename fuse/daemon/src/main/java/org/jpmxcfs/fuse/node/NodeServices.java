@@ -192,8 +192,7 @@ final class NodeServices extends NodePart {
 
     private LinkRequests.LastingChanges lastingChanges() {
         return new LinkRequests.LastingChanges(
-                storage.materializer().lastingChangeCount(),
-                config.observed().isEmpty() || engine.ordering().sequencer().trouble().isEmpty());
+                storage.materializer().lastingChangeCount(), engine.ordering().isUpToDate());
     }
 
     private Outcome submit(LinkRequests.Submit request) throws IOException {

@@ -514,6 +514,7 @@ class ObservedNodeTest {
         observer.close();
         begin(FAST_CLOCK);
         assertTrue(observer.trouble().orElseThrow().contains("systemctl start pve-cluster"));
+        assertEquals(PmxcfsState.NOT_RUNNING, observer.status().pmxcfs());
 
         // when the mount has a file that the database lacks
         Files.createSymbolicLink(mount.resolve("local"), Path.of("nodes/node1"));
@@ -531,6 +532,7 @@ class ObservedNodeTest {
         Files.createFile(own, PosixFilePermissions.asFileAttribute(Set.of()));
         Until.holds("without quorum", () -> observer.trouble().orElse("").contains("no quorum"));
         assertTrue(observer.trouble().orElseThrow().contains("pmxcfs has changed storage.cfg"));
+        assertEquals(PmxcfsState.AHEAD, observer.status().pmxcfs());
         Files.setPosixFilePermissions(own, Set.of(PosixFilePermission.OWNER_WRITE));
         Until.holds("quorate", observer::isQuorate);
 
@@ -560,7 +562,7 @@ class ObservedNodeTest {
 
         // then
         awaitEquality();
-        Until.holds("hung", () -> observer.trouble().equals(PmxcfsState.HUNG.trouble()));
+        Until.holds("hung", () -> observer.status().pmxcfs() == PmxcfsState.HUNG);
         assertFalse(observer.isQuorate());
         observer.catchUp();
         Mutation create = new Mutation.Create(Location.of("refused"));

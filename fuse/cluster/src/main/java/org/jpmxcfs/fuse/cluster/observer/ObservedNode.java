@@ -9,11 +9,11 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jpmxcfs.fuse.audit.AuditTrail;
 import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
 import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
@@ -98,8 +98,8 @@ public final class ObservedNode implements Ordering, Sequencer {
     private record Lag(String file, long version) {}
 
     /**
-     * Observes nothing before {@link #begin}. The data directory is this node's own; database and
-     * reports are those of pmxcfs.
+     * Observes nothing before {@link #begin}. The data directory is this node's own; the database
+     * is that of pmxcfs.
      */
     public ObservedNode(
             String nodeName,
@@ -107,12 +107,22 @@ public final class ObservedNode implements Ordering, Sequencer {
             ChronicleJournal journal,
             Materializer materializer,
             Path database,
-            PmxcfsCalls pmxcfs,
-            ReportStore reports) {
-        this(nodeName, data, journal, materializer, database, pmxcfs, reports, System::nanoTime);
+            PmxcfsCalls pmxcfs) {
+        this(
+                nodeName,
+                data,
+                journal,
+                materializer,
+                database,
+                pmxcfs,
+                new ReportStore.OfPmxcfs(pmxcfs),
+                System::nanoTime);
     }
 
-    /** The same with another clock for the intervals between its looks at the mount. */
+    /**
+     * The same with other reports, and another clock for the intervals between its looks at the
+     * mount.
+     */
     ObservedNode(
             String nodeName,
             DataDirectory data,
@@ -257,7 +267,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     }
 
     /** Logs a line through pmxcfs, so that all nodes get it. It is recorded like any other. */
-    public void sendToPmxcfs(Mutation.LogMessage line) throws IOException {
+    private void sendToPmxcfs(Mutation.LogMessage line) throws IOException {
         try (StatusClient.Connection connection =
                 pmxcfs.connect(new StatusClient(ReportStore.OfPmxcfs.SERVICE))) {
             connection.log(line);
@@ -268,9 +278,32 @@ public final class ObservedNode implements Ordering, Sequencer {
         }
     }
 
-    /** The names of the other nodes in pmxcfs's cluster. */
-    public Collection<String> otherNodes() {
-        return nodes.others().values();
+    @Override
+    public boolean passOn(Mutation.LogMessage line) throws IOException {
+        sendToPmxcfs(line);
+        return true;
+    }
+
+    /** The words of pmxcfs would report a restart of that program. */
+    @Override
+    public String startLine() {
+        return "starting the observer";
+    }
+
+    @Override
+    public ReportStore newReportStore(StatusEntries entries) {
+        return new ReportStore.OfPmxcfs(pmxcfs);
+    }
+
+    @Override
+    public Optional<AuditTrail.Relay> newRelay(StatusEntries entries) {
+        return Optional.of(
+                new HashRelay(entries, newReportStore(entries), () -> nodes.others().values()));
+    }
+
+    @Override
+    public boolean isUpToDate() {
+        return trouble().isEmpty();
     }
 
     private boolean hasSpace() {
@@ -322,7 +355,10 @@ public final class ObservedNode implements Ordering, Sequencer {
 
     @Override
     public OrderStatus status() {
-        return OrderStatus.alone(OrderStatus.Mode.OBSERVER).with(exchange.status(node -> true));
+        PmxcfsState state = pmxcfs.state();
+        boolean isAhead = state.isReadable() && ownTrouble().isPresent();
+        return OrderStatus.ofObserver(isAhead ? PmxcfsState.AHEAD : state)
+                .with(exchange.status(node -> true));
     }
 
     // --- changes --------------------------------------------------------------------------------
@@ -363,11 +399,14 @@ public final class ObservedNode implements Ordering, Sequencer {
     @Override
     public Optional<String> trouble() {
         PmxcfsState state = pmxcfs.state();
-        Optional<String> own =
-                Optional.of(task.trouble()).filter(reason -> !reason.isEmpty()).or(this::lagText);
+        Optional<String> own = ownTrouble();
         return state == PmxcfsState.NO_QUORUM && own.isPresent()
                 ? Optional.of(own.get() + "; also, pmxcfs has no quorum")
                 : state.trouble().or(() -> own);
+    }
+
+    private Optional<String> ownTrouble() {
+        return Optional.of(task.trouble()).filter(reason -> !reason.isEmpty()).or(this::lagText);
     }
 
     private Optional<String> lagText() {

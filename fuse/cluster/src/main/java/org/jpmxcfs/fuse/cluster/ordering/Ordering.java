@@ -4,15 +4,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.fuse.audit.AuditTrail;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 
-/** Where a node's changes get their order: from itself, or from the cluster that it is in. */
+/**
+ * Where a node's changes get their order: from itself, from the cluster that it is in, or from the
+ * pmxcfs that it observes.
+ */
 public interface Ordering extends BackgroundSync, AutoCloseable {
     /** The order; takes changes after {@link #begin} at the earliest. */
     Sequencer sequencer();
@@ -33,6 +39,36 @@ public interface Ordering extends BackgroundSync, AutoCloseable {
 
     /** On an observer, returns when the tree has the changes that pmxcfs has made until now. */
     default void catchUp() throws IOException {}
+
+    /** False while an observer may lack changes that Proxmox on this node already sees. */
+    default boolean isUpToDate() {
+        return true;
+    }
+
+    /** The status entries that reach the other nodes, for one thread. */
+    default ReportStore newReportStore(StatusEntries entries) {
+        return new ReportStore.OfDaemon(entries);
+    }
+
+    /**
+     * What carries the hashes of the audit trail; empty if the status entries reach the other
+     * nodes.
+     */
+    default Optional<AuditTrail.Relay> newRelay(StatusEntries entries) {
+        return Optional.empty();
+    }
+
+    /** The line of the cluster log that reports a start of this node. */
+    default String startLine() {
+        return "starting cluster log";
+    }
+
+    /**
+     * Gives a line to the program that keeps the cluster log; false if the caller must submit it.
+     */
+    default boolean passOn(Mutation.LogMessage line) throws IOException {
+        return false;
+    }
 
     /** The nodes, as {@code .members} shows them; always with the same version. */
     MemberList membership();
