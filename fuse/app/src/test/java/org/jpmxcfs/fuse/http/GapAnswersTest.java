@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What the routes say about a time at which the node has recorded nothing. */
 @Tag("slow")
@@ -81,6 +82,7 @@ class GapAnswersTest {
                         "/blame?guest=100",
                         "/history",
                         "/version",
+                        "/compare",
                         "/tree",
                         "/find?text=100",
                         "/guests",
@@ -93,8 +95,13 @@ class GapAnswersTest {
         node.stopRecording(PAUSED);
 
         for (String route : routes) {
-            assertTrue(client.json(route).at("/warnings/0").asString().contains(PAUSED), route);
+            JsonNode answer = client.json(route);
+            assertTrue(answer.at("/warnings/0").asString().contains(PAUSED), route);
+            assertEquals(PAUSED, answer.path("whyNotRecording").asString(), route);
         }
+        JsonNode acrossGap = client.json("/compare?from=" + time);
+        assertTrue(acrossGap.at("/warnings/0").asString().contains(GAP));
+        assertTrue(acrossGap.at("/warnings/1").asString().contains(PAUSED));
         assertEquals(PAUSED, client.json("/status").path("whyNotRecording").asString());
         long index = client.json("/tree").path("index").asLong();
         assertFalse(client.json("/tree?at=" + index).has("warnings"));

@@ -37,12 +37,12 @@ public record RecordingCheck(DataDirectory data, Supplier<Optional<NodeStatus>> 
         }
     }
 
-    /** The warning for an answer that reaches to the present; empty if it is complete. */
-    public Optional<String> warning() throws IOException {
-        return interruption().map(RecordingCheck::warningFor);
+    /** Whether a list may lack the newest changes. It cannot if it ends with a given change. */
+    public static boolean concernsList(Optional<Moment> until) {
+        return until.isEmpty() || until.get().asTime().isPresent();
     }
 
-    /** The same for a known {@linkplain #interruption interruption}. */
+    /** The warning for an answer that reaches to the present, during an {@link #interruption}. */
     public static String warningFor(String interruption) {
         return "this node does not record now, so the newest changes may be missing (%s)"
                 .formatted(interruption);

@@ -59,10 +59,13 @@ public final class StatusJson {
         return JSON.valueToTree(status);
     }
 
-    /** Adds the field {@code warnings} to an object, unless there are none. */
+    /**
+     * Appends to the list {@code warnings} of an object. Another field of that name, such as a
+     * column of a query, stays.
+     */
     public static ObjectNode withWarnings(ObjectNode object, List<String> warnings) {
-        if (!warnings.isEmpty()) {
-            warnings.forEach(object.putArray("warnings")::add);
+        if (!object.path("warnings").isValueNode()) {
+            warnings.forEach(text -> object.withArrayProperty("warnings").add(text));
         }
         return object;
     }

@@ -67,8 +67,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
             description = "With --json: also print the removed settings, with the value null.")
     private boolean withRemoved;
 
-    private record Settings(
-            Subject subject, List<Blame> present, List<Blame> removed, List<String> warnings) {}
+    private record Settings(Subject subject, List<Blame> present, List<Blame> removed) {}
 
     @Override
     protected void run() throws IOException {
@@ -78,7 +77,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                 NodeHistory.read(
                         dataDir.withJournalOf(path), reading(), history -> read(history, path));
         Subject subject = settings.subject();
-        settings.warnings().forEach(this::note);
+        noteWarnings();
         if (settings.present().isEmpty() && settings.removed().isEmpty()) {
             throw new UserException(
                     "%s is no guest, object or file with settings%s; 'jpmxcfs history -p' shows the changes of any file"
@@ -87,9 +86,8 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
         List<Blame> shown =
                 settings.present().stream().filter(one -> isAll || !one.isInternal()).toList();
         if (json.isWanted()) {
-            shown.forEach(one -> json.print(ChangeJson.of(one), settings.warnings()));
-            settings.removed()
-                    .forEach(one -> json.print(ChangeJson.ofRemoved(one), settings.warnings()));
+            shown.forEach(one -> json.print(ChangeJson.of(one)));
+            settings.removed().forEach(one -> json.print(ChangeJson.ofRemoved(one)));
             return;
         }
         if (subject instanceof Subject.OfGuest of && of.guest().isDestroyed() && at == null) {
@@ -124,11 +122,11 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
         if (present.isEmpty() && subject instanceof Subject.OfPath) {
             history.suggestLongerPaths(subject);
         }
-        return new Settings(
-                subject,
-                present,
-                removed,
-                history.warningsOfSettings(subject, moment, any -> true));
+        warn(history.warningsOfSettings(subject, moment, any -> true));
+        if (at == null) {
+            warnUnlessRecording(history.recording());
+        }
+        return new Settings(subject, present, removed);
     }
 
     private static String valueOf(Blame one) {

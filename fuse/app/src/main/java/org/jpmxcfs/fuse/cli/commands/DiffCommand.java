@@ -98,15 +98,13 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
             long removed,
             String unified) {}
 
-    private List<String> warnings = List.of();
-
     @Override
     protected void run() throws IOException {
         Terminal terminal = Terminal.ofOutput();
         boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
         PatchText patch = new PatchText(withPrivate);
         List<FileDifference> files = read();
-        warnings.forEach(this::note);
+        noteWarnings();
         if (json.isWanted()) {
             printJson(files, patch);
         } else if (files.isEmpty()) {
@@ -131,11 +129,10 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
     }
 
     private void printJson(List<FileDifference> files, PatchText patch) {
-        Comparison.withMigrations(files)
-                .forEach(file -> json.print(forPrograms(file, patch), warnings));
-        if (files.isEmpty() && !warnings.isEmpty()) {
+        Comparison.withMigrations(files).forEach(file -> json.print(forPrograms(file, patch)));
+        if (files.isEmpty() && hasWarnings()) {
             // An empty output would say that nothing has changed.
-            json.print(new Differing(null, null, null, null, 0, 0, isStat ? null : ""), warnings);
+            json.print(new Differing(null, null, null, null, 0, 0, isStat ? null : ""));
         }
     }
 
@@ -174,7 +171,10 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                     Predicate<String> files =
                             isAll ? any -> true : ChangeFilter.configurationIn(subject.path());
                     Optional<PastMoment> start = history.locate(Optional.ofNullable(from));
-                    warnings = history.warnings(subject, start, end, any -> true);
+                    warn(history.warnings(subject, start, end, any -> true));
+                    if (end.isEmpty()) {
+                        warnUnlessRecording(history.recording());
+                    }
                     return history.compare(subject, start, end, files, Long.MAX_VALUE).files();
                 });
     }

@@ -40,6 +40,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery.Scope;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.CredentialFile;
@@ -221,10 +222,12 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             service.visit(
                     progress,
                     history -> {
-                        List<String> warnings =
-                                history.warningOfList(Optional.ofNullable(until)).stream().toList();
+                        if (RecordingCheck.concernsList(Optional.ofNullable(until))) {
+                            warnUnlessRecording(history.recording());
+                        }
                         ChangeListing listing =
-                                new ChangeListing(history, progress, pager.out(), newest, warnings);
+                                new ChangeListing(
+                                        history, progress, withWarnings(pager.out()), newest);
                         noteOpenEnd(listing);
                         if (isByFiles) {
                             printSteps(listing, treePath.name());
@@ -232,7 +235,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                             printChanges(listing, treePath.name());
                         }
                         progress.clear();
-                        warnings.forEach(this::note);
+                        noteWarnings();
                     });
         }
     }

@@ -45,6 +45,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.proxmox.author.LogWords;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FailureText;
@@ -343,13 +344,14 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     /**
      * Lets the daemon store the newest lines, and warns if it lacks some. Returns why it cannot.
      */
-    private Optional<String> catchUp(DataDirectory data) {
+    private Optional<String> catchUp(DataDirectory data) throws IOException {
         try {
-            LiveMount.flush(data)
-                    .filter(LiveMount::isObserved)
-                    .flatMap(observer -> observer.status().whyNotRecording())
-                    .map(RecordingCheck::warningFor)
-                    .ifPresent(this::note);
+            Optional<NodeStatus> observer =
+                    LiveMount.flush(data).filter(LiveMount::isObserved).map(LiveMount::status);
+            if (observer.isPresent()) {
+                warnUnlessRecording(new RecordingCheck(data, () -> observer));
+                noteWarnings();
+            }
             return Optional.empty();
         } catch (UserException reason) {
             return Optional.of(reason.getMessage());

@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
@@ -84,11 +83,13 @@ public final class QueryCommand extends PrintingCommand {
             throws IOException {
         Optional<PastMoment> moment = history.locate(Optional.ofNullable(at));
         history.view(); // may take long, and shows progress
-        List<String> warnings =
-                history.warningsOfSettings(Subject.OfPath.EVERYTHING, moment, any -> true);
+        warn(history.warningsOfSettings(Subject.OfPath.EVERYTHING, moment, any -> true));
+        if (at == null) {
+            warnUnlessRecording(history.recording());
+        }
         progress.clear();
-        warnings.forEach(this::note);
-        QueryOutput output = new QueryOutput(out, form, warnings, this::abort);
+        noteWarnings();
+        QueryOutput output = new QueryOutput(withWarnings(out), form, this::abort);
         history.query(sql, PastMoment.indexOf(moment), timeout, output);
         output.finish();
     }

@@ -61,7 +61,8 @@ public final class ReplayCommand extends PrintingCommand {
             CopyTarget.Written written =
                     target.write(NodeHistory.of(data).recording(), open, moment, progress);
             progress.clear();
-            written.warnings().forEach(this::note);
+            warn(written.warnings());
+            noteWarnings();
             OpenPast.Copied copied = written.copied();
             json.text()
                     .println(
@@ -69,9 +70,7 @@ public final class ReplayCommand extends PrintingCommand {
                                     + ": written, with the tree as of entry "
                                     + copied.index());
             List<String> leftOut = copied.leftOut().stream().map(Names::toText).sorted().toList();
-            json.print(
-                    new Replayed(target.location().toString(), copied.index(), leftOut),
-                    written.warnings());
+            json.print(new Replayed(target.location().toString(), copied.index(), leftOut));
             copied.requireWhole();
         }
     }

@@ -175,9 +175,10 @@ public final class RestoreCommand extends PrintingCommand {
                                         history.progress());
                             });
                         });
-        copy.warnings().forEach(this::note);
+        warn(copy.warnings());
+        noteWarnings();
         if (json.isWanted()) {
-            json.print(copy.copied(), copy.warnings());
+            json.print(copy.copied());
         } else {
             out.println(
                     "%s: written, as of entry %d".formatted(copy.path(), copy.copied().index()));
@@ -204,7 +205,8 @@ public final class RestoreCommand extends PrintingCommand {
                         reading(),
                         history -> plan(treePath, target, history));
         RestorationPlan plan = planned.restoration().files();
-        planned.warnings().forEach(this::note);
+        warn(planned.warnings());
+        noteWarnings();
         PrintWriter people = json.isWanted() ? err : out;
         List<PlanPreview.Item> items = PlanPreview.of(plan);
         List<String> findings = new ArrayList<>();
@@ -248,8 +250,7 @@ public final class RestoreCommand extends PrintingCommand {
                         items,
                         plan.notes(),
                         findings,
-                        plan.remarks()),
-                planned.warnings());
+                        plan.remarks()));
         long failed = steps.stream().filter(step -> step.trouble != null).count();
         if (failed > 0 && !isDry) {
             throw new UserException(

@@ -67,10 +67,11 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
     @Override
     protected void run() throws IOException {
         PastFile found = read();
-        found.warnings().forEach(this::note);
+        warn(found.warnings());
+        noteWarnings();
         leftOut.ifPresent(this::note);
         if (json.isWanted()) {
-            json.print(forPrograms(found), found.warnings());
+            json.print(forPrograms(found));
         } else {
             print(found.version().content().orElseGet(() -> names(found.children())), out);
         }

@@ -32,6 +32,7 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.util.RefusedException;
 import picocli.CommandLine.Command;
@@ -236,7 +237,10 @@ public final class UndoCommand extends PrintingCommand {
         }
         if (since.isPresent()) {
             history.view().coverage().caveat(ChangeQuery.of(subject, filter)).ifPresent(this::note);
-            history.warningOfList(until).ifPresent(this::note);
+            if (RecordingCheck.concernsList(until)) {
+                warnUnlessRecording(history.recording());
+                noteWarnings();
+            }
         }
         return new UndoSelection(filter, subject, numbers);
     }
@@ -329,8 +333,7 @@ public final class UndoCommand extends PrintingCommand {
                         json.isWanted() ? err : out,
                         false,
                         ChangeWords::atLeastOne,
-                        RemovedVersions.none(),
-                        List.of());
+                        RemovedVersions.none());
         changes.forEach(output::add);
         output.finish();
         return changes.stream().map(Change::head).reduce((older, newer) -> newer);

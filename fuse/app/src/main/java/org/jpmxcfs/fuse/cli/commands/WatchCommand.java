@@ -165,7 +165,7 @@ public final class WatchCommand extends PrintingCommand {
 
     private void followSteps(OpenPast past, EditQueue queue)
             throws IOException, InterruptedException {
-        ChangeOutput output = new ChangeOutput(out, which.form(json.isWanted()), List.of());
+        ChangeOutput output = new ChangeOutput(out, which.form(json.isWanted()));
         try (StepFollower follower = follower(past.timeline(), queue)) {
             while (shouldGoOn()) {
                 List<PathChange> steps = newSteps(follower);
@@ -197,8 +197,7 @@ public final class WatchCommand extends PrintingCommand {
             throws IOException {
         Function<Change, List<ChangeWords.Line>> words =
                 others.isPresent() ? ChangeWords::withQuiet : ChangeWords::of;
-        HistoryOutput output =
-                new HistoryOutput(out, false, words, RemovedVersions.none(), List.of());
+        HistoryOutput output = new HistoryOutput(out, false, words, RemovedVersions.none());
         Subscription subscription = new Subscription();
         Subscription.Position position = Subscription.Position.after(startIndex(past.timeline()));
         try (StepFollower follower =

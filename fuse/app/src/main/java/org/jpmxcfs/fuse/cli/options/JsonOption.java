@@ -1,7 +1,7 @@
 package org.jpmxcfs.fuse.cli.options;
 
 import java.io.PrintWriter;
-import java.util.List;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.status.StatusJson;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -26,19 +26,19 @@ public final class JsonOption {
         return wanted ? command.commandLine().getErr() : command.commandLine().getOut();
     }
 
-    /** Prints one object of a result, with the warnings about that result. */
-    public void print(ObjectNode object, List<String> warnings) {
+    /** Prints one object of a result, with the command's warnings about that result. */
+    public void print(ObjectNode object) {
         if (wanted) {
-            command.commandLine().getOut().println(StatusJson.withWarnings(object, warnings));
+            PrintWriter out = command.commandLine().getOut();
+            (command.userObject() instanceof PrintingCommand printing
+                            ? printing.withWarnings(out)
+                            : out)
+                    .println(object);
         }
-    }
-
-    public void print(Record result, List<String> warnings) {
-        print(StatusJson.tree(result), warnings);
     }
 
     /** Prints the result of such a command as one line, if JSON is wanted. */
     public void print(Record result) {
-        print(result, List.of());
+        print(StatusJson.tree(result));
     }
 }

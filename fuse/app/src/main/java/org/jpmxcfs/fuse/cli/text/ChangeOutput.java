@@ -12,7 +12,6 @@ import org.jpmxcfs.fuse.history.PathChangeJson;
 import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
-import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import tools.jackson.databind.node.ObjectNode;
@@ -39,11 +38,9 @@ public final class ChangeOutput {
             new TextTable("STEP", "TIME", "BY", "NODE", "KIND", "BYTES", "PATH");
     private final AuthorText authors = new AuthorText();
     private final PrintWriter out;
-    private final List<String> warnings; // for each object of JSON
     private long rowCount;
 
-    public ChangeOutput(PrintWriter out, Form form, List<String> warnings) {
-        this.warnings = warnings;
+    public ChangeOutput(PrintWriter out, Form form) {
         this.out = out;
         this.form = form;
     }
@@ -59,7 +56,7 @@ public final class ChangeOutput {
             if (!removal.isEmpty()) {
                 json.put("contentRemoved", removal);
             }
-            out.println(StatusJson.withWarnings(json, warnings));
+            out.println(json);
             return;
         }
         String note = removal.isEmpty() ? "" : "  (content removed " + removal + ")";

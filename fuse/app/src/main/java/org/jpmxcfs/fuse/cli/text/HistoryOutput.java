@@ -18,7 +18,6 @@ import org.jpmxcfs.fuse.history.view.ChangeJson;
 import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
-import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -36,7 +35,6 @@ public final class HistoryOutput {
     private final boolean isJson;
     private final Function<Change, List<Line>> words;
     private final RemovedVersions removed;
-    private final List<String> warnings; // for each object of JSON
     private final TextTable table = new TextTable("CHANGE", "ID", "TIME", "BY", "OBJECT", "WHAT");
     private long count;
     private String toldCause = ""; // of the last gap
@@ -45,9 +43,7 @@ public final class HistoryOutput {
             PrintWriter out,
             boolean isJson,
             Function<Change, List<Line>> words,
-            RemovedVersions removed,
-            List<String> warnings) {
-        this.warnings = warnings;
+            RemovedVersions removed) {
         this.out = out;
         this.isJson = isJson;
         this.words = words;
@@ -76,7 +72,7 @@ public final class HistoryOutput {
                 json.put("client", head.client());
             }
             removal.ifPresent(text -> json.put("contentRemoved", text));
-            out.println(StatusJson.withWarnings(json, warnings));
+            out.println(json);
         } else {
             String note = removal.map(text -> "  (content removed " + text + ")").orElse("");
             for (Line line : lines(change, gap)) {

@@ -4,15 +4,19 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.past.RecordingCheck;
+import org.jpmxcfs.fuse.status.StatusJson;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 public abstract class PrintingCommand implements Callable<Integer> {
     /** For results. */
@@ -25,6 +29,8 @@ public abstract class PrintingCommand implements Callable<Integer> {
     protected int exitStatus;
 
     @Spec protected CommandSpec spec;
+
+    private final Set<String> warnings = new LinkedHashSet<>(); // a query may be repeated
 
     @Override
     public final Integer call() throws IOException {
@@ -58,6 +64,44 @@ public abstract class PrintingCommand implements Callable<Integer> {
     protected final void note(String line) {
         err.println("jpmxcfs: " + line);
         err.flush();
+    }
+
+    /**
+     * Adds reasons why the result may be wrong; see {@link #noteWarnings} and {@link
+     * #withWarnings}.
+     */
+    protected final void warn(List<String> reasons) {
+        warnings.addAll(reasons);
+    }
+
+    /** The one place that warns of a result about the present while the node does not record. */
+    protected final void warnUnlessRecording(RecordingCheck recording) throws IOException {
+        recording.interruption().map(RecordingCheck::warningFor).ifPresent(warnings::add);
+    }
+
+    protected final boolean hasWarnings() {
+        return !warnings.isEmpty();
+    }
+
+    /** Prints the warnings for people. */
+    protected final void noteWarnings() {
+        warnings.forEach(this::note);
+    }
+
+    /** A writer that adds the warnings to each JSON object that it prints as a line. */
+    public final PrintWriter withWarnings(PrintWriter result) {
+        if (warnings.isEmpty()) {
+            return result;
+        }
+        return new PrintWriter(result, true) {
+            @Override
+            public void println(Object line) {
+                result.println(
+                        line instanceof ObjectNode json
+                                ? StatusJson.withWarnings(json, List.copyOf(warnings))
+                                : line);
+            }
+        };
     }
 
     protected final ParameterException misuse(String reason) {

@@ -8,7 +8,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 import tools.jackson.databind.node.ObjectNode;
@@ -34,7 +33,6 @@ public final class QueryOutput implements GuardedQuery.Rows {
 
     private final PrintWriter out;
     private final Form form;
-    private final List<String> warnings;
     private final Consumer<UserException> abort;
     private final boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
     private List<String> columns = List.of();
@@ -44,14 +42,11 @@ public final class QueryOutput implements GuardedQuery.Rows {
     /**
      * Begins a result.
      *
-     * @param warnings about the result, for each row of JSON
      * @param abort ends the process; see {@link GuardedQuery.Rows#unstoppable}
      */
-    public QueryOutput(
-            PrintWriter out, Form form, List<String> warnings, Consumer<UserException> abort) {
+    public QueryOutput(PrintWriter out, Form form, Consumer<UserException> abort) {
         this.out = out;
         this.form = form;
-        this.warnings = warnings;
         this.abort = abort;
     }
 
@@ -106,8 +101,7 @@ public final class QueryOutput implements GuardedQuery.Rows {
                 row.put(columns.get(i), (String) value);
             }
         }
-        // Scripts take the columns from the order of the keys, and a column may have this name.
-        return row.has("warnings") ? row : StatusJson.withWarnings(row, warnings);
+        return row;
     }
 
     private void printCsv(List<Optional<Object>> values) {

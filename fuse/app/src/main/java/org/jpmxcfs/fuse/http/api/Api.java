@@ -11,7 +11,9 @@ import org.jpmxcfs.fuse.http.Pages;
 import org.jpmxcfs.fuse.http.WebRequest;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.http.access.WebUser;
+import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,7 +159,7 @@ public final class Api implements Pages, AutoCloseable {
         }
         ApiRequest request = new ApiRequest(webRequest, admission.caller(), context::treePath);
         if (webRequest.isReading()) {
-            return READING.get(path).answer(this, request);
+            return read(path, request);
         }
         if (request.caller().isReadOnly()) {
             throw Problem.of(403, "a read-only token changes nothing");
@@ -167,6 +169,41 @@ public final class Api implements Pages, AutoCloseable {
             throw Problem.of(503, unusable.get()); // also for a preview, which may run pvesh
         }
         return CHANGING.get(path).answer(this, request);
+    }
+
+    /** The one place that warns of an answer about the present while the node does not record. */
+    private WebResponse read(String path, ApiRequest request) throws IOException {
+        Optional<String> interruption =
+                reachesPresent(path, request)
+                        ? context.history().recording().interruption()
+                        : Optional.empty();
+        if (interruption.isEmpty()) {
+            return READING.get(path).answer(this, request);
+        }
+        String warning = RecordingCheck.warningFor(interruption.get());
+        WebResponse answer;
+        try {
+            answer = READING.get(path).answer(this, request);
+        } catch (Problem problem) {
+            throw problem.withWarning(warning);
+        }
+        if (path.equals("/file")) {
+            return TreeEndpoints.withWarning(answer, List.of(warning));
+        }
+        ObjectNode json =
+                ((ObjectNode) StatusJson.parse(answer.body()))
+                        .put("whyNotRecording", interruption.get());
+        return ApiJson.answer(StatusJson.withWarnings(json, List.of(warning)));
+    }
+
+    private static boolean reachesPresent(String path, ApiRequest request) throws Problem {
+        return switch (path) {
+            case "/find", "/guests", "/guests/moves" -> true;
+            case "/tree", "/file", "/blame", "/version" -> request.moment("at").isEmpty();
+            case "/compare" -> request.moment("to").isEmpty();
+            case "/history", "/changes" -> RecordingCheck.concernsList(request.moment("until"));
+            default -> false;
+        };
     }
 
     private void requireSupported(String method, String path) throws Problem {

@@ -120,11 +120,6 @@ public record ApiContext(
                 files.by(by), () -> OpenPast.upTo(data, appliedIndex()), InstantSource.system());
     }
 
-    /** Why an answer about the present may be outdated; empty while the node records. */
-    List<String> warningsOfPresent() throws IOException {
-        return history.recording().warning().stream().toList();
-    }
-
     NodeStatus status() {
         try {
             return handlers.ask(new Request.Status());

@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.http.WebResponse;
-import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -91,7 +90,7 @@ record FindEndpoint(ApiContext context, GuestNames names) {
                 .map(hit -> ListedEntry.json(hit.entry.path(), hit.entry.attributes()))
                 .forEach(json -> entries.add(names.addTo(tree, json)));
         answer.put("more", hits.size() - entries.size());
-        return ApiJson.answer(StatusJson.withWarnings(answer, context.warningsOfPresent()));
+        return ApiJson.answer(answer);
     }
 
     private Optional<Hit> hit(Query query, Tree tree, String path, Attributes entry) {

@@ -76,9 +76,7 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
         answer.putArray("changes")
                 .addAll(StepJson.of(context.history(), page.steps(), page.nodes()));
         answer.put("next", page.next());
-        List<String> warnings =
-                context.read(history -> history.warningOfList(until)).stream().toList();
-        return ApiJson.answer(StatusJson.withWarnings(answer, warnings));
+        return ApiJson.answer(answer);
     }
 
     private StepPage readSteps(HistoryReader.StepQuery<StepPage> query) throws IOException {
@@ -113,7 +111,7 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
                     .set("change", json.next());
         }
         answer.put("next", page.next());
-        return ApiJson.answer(StatusJson.withWarnings(answer, context.warningsOfPresent()));
+        return ApiJson.answer(answer);
     }
 
     private static boolean isMigration(PathChange change) {

@@ -43,6 +43,11 @@ final class Problem extends IOException {
                 : new Problem(401, detail, Map.of("www-authenticate", Authenticator.CHALLENGE));
     }
 
+    /** Adds a warning if something was not found, since its creation may not be recorded. */
+    Problem withWarning(String warning) {
+        return status == 404 ? new Problem(status, getMessage() + "; " + warning, headers) : this;
+    }
+
     WebResponse answer() {
         ObjectNode body =
                 ApiJson.object()

@@ -81,7 +81,7 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
         return ApiJson.answer(answer);
     }
 
-    WebResponse guests(ApiRequest request) throws IOException {
+    WebResponse guests(ApiRequest request) throws Problem {
         Optional<String> node = request.text("node", NAME_LENGTH_MAX).map(Names::ofText);
         String search =
                 request.text("search", SEARCH_LENGTH_MAX).orElse("").toLowerCase(Locale.ROOT);
@@ -107,7 +107,7 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
         ArrayNode guests = answer.putArray("guests");
         page.forEach(guest -> guests.add(json(tree, guest)));
         answer.put("next", isMore ? (Long) page.get(page.size() - 1).id() : null);
-        return ApiJson.answer(StatusJson.withWarnings(answer, context.warningsOfPresent()));
+        return ApiJson.answer(answer);
     }
 
     private ObjectNode json(Tree tree, Guest guest) {

@@ -35,9 +35,7 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         String path = request.path();
         Optional<Moment> at = request.moment("at");
         if (at.isEmpty()) {
-            List<String> warnings = context.warningsOfPresent();
-            ObjectNode page = page(request, presentTreeWith(path, warnings), names, path);
-            return ApiJson.answer(StatusJson.withWarnings(page, warnings));
+            return ApiJson.answer(page(request, context.tree().get(), names, path));
         }
         return readAt(
                 at.get(),
@@ -55,7 +53,7 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
             throws Problem {
         Attributes node = tree.find(path);
         if (node == null) {
-            throw absent(path, List.of());
+            throw absent(path);
         }
         String search =
                 request.text("search", SEARCH_LENGTH_MAX).orElse("").toLowerCase(Locale.ROOT);
@@ -116,19 +114,9 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         String path = request.path();
         Optional<Moment> at = request.moment("at");
         if (at.isEmpty()) {
-            List<String> warnings = context.warningsOfPresent();
-            return withWarning(content(request, presentTreeWith(path, warnings), path), warnings);
+            return content(request, context.tree().get(), path);
         }
         return readAt(at.get(), (then, moment) -> content(request, then, moment, path));
-    }
-
-    /** Refuses a missing path with the warnings, because its creation may not be recorded. */
-    private Tree presentTreeWith(String path, List<String> warnings) throws Problem {
-        Tree tree = context.tree().get();
-        if (tree.find(path) == null) {
-            throw absent(path, warnings);
-        }
-        return tree;
     }
 
     private WebResponse readAt(Moment at, PastAnswer answer) throws IOException {
@@ -151,7 +139,8 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
                 content(request, then.tree(), name), moment.warnings(name, any -> false));
     }
 
-    private static WebResponse withWarning(WebResponse content, List<String> warnings) {
+    /** A file has no place for warnings but a header, which takes the first. */
+    static WebResponse withWarning(WebResponse content, List<String> warnings) {
         return warnings.isEmpty()
                 ? content
                 : content.with("jpmxcfs-warning", Printable.line(warnings.get(0)));
@@ -160,7 +149,7 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
     private static WebResponse content(ApiRequest request, Tree tree, String path) throws Problem {
         Attributes entry = tree.find(path);
         if (entry == null) {
-            throw absent(path, List.of());
+            throw absent(path);
         }
         if (entry.isDirectory()) {
             throw Problem.of(
@@ -186,8 +175,8 @@ record TreeEndpoints(ApiContext context, GuestNames names) {
         return isMasked ? answer.with("jpmxcfs-masked", "true") : answer;
     }
 
-    private static Problem absent(String path, List<String> warnings) {
-        String more = warnings.isEmpty() ? "/api/v1/history shows its past" : warnings.get(0);
-        return Problem.of(404, Printable.path(path) + ": no such file; " + more);
+    private static Problem absent(String path) {
+        return Problem.of(
+                404, Printable.path(path) + ": no such file; /api/v1/history shows its past");
     }
 }

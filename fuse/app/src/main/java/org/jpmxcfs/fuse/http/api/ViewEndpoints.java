@@ -50,8 +50,7 @@ record ViewEndpoints(ApiContext context) {
             history.view().coverage().caveat(query).ifPresent(notes::add);
         }
         notes.forEach(answer.putArray("notes")::add);
-        List<String> warnings = history.warningOfList(request.moment("until")).stream().toList();
-        return ApiJson.answer(StatusJson.withWarnings(answer, warnings));
+        return ApiJson.answer(answer);
     }
 
     private static ObjectNode page(ApiRequest request, HistoryReader history, ChangeQuery query)

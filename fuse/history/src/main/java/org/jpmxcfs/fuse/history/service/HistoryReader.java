@@ -108,13 +108,6 @@ public final class HistoryReader implements AutoCloseable {
         return service.recording();
     }
 
-    /** Why a list of changes may lack the newest ones; empty if it ends with a given change. */
-    public Optional<String> warningOfList(Optional<Moment> until) throws IOException {
-        return until.filter(end -> end.asTime().isEmpty()).isPresent()
-                ? Optional.empty()
-                : recording().warning();
-    }
-
     /** The periods that this history has not recorded, the oldest first. */
     public List<Coverage.Gap> gaps() throws IOException {
         return view().coverage().gaps();
@@ -187,15 +180,12 @@ public final class HistoryReader implements AutoCloseable {
             Subject subject,
             Optional<PastMoment> from,
             Optional<PastMoment> to,
-            Predicate<String> maySee)
-            throws IOException {
+            Predicate<String> maySee) {
         Set<String> warnings = new LinkedHashSet<>();
         for (PastMoment end : Stream.of(from, to).flatMap(Optional::stream).toList()) {
             warnings.addAll(warnings(subject, end, maySee));
         }
-        if (to.isEmpty()) {
-            recording().warning().ifPresent(warnings::add);
-        }
+
         return List.copyOf(warnings);
     }
 
@@ -206,7 +196,7 @@ public final class HistoryReader implements AutoCloseable {
     public List<String> warningsOfSettings(
             Subject subject, Optional<PastMoment> at, Predicate<String> maySee) throws IOException {
         if (at.isEmpty()) {
-            return recording().warning().stream().toList();
+            return List.of();
         }
         PastMoment moment = at.get();
         List<String> warnings = new ArrayList<>(warnings(subject, moment, maySee));

@@ -42,21 +42,16 @@ import org.jpmxcfs.materializer.history.ProgressListener;
  *
  * @param progress cleared before anything is printed
  * @param count only so many of the newest; all if empty
- * @param warnings about the list, for each object of JSON
  */
 public record ChangeListing(
-        HistoryReader history,
-        ProgressLine progress,
-        PrintWriter out,
-        OptionalInt count,
-        List<String> warnings) {
+        HistoryReader history, ProgressLine progress, PrintWriter out, OptionalInt count) {
     /** How often to check that the output is still read, in steps. */
     private static final int FLUSH_EVERY_STEPS = 1 << 10;
 
     /** Prints a row for each object, or JSON for each change. Returns whether there was any. */
     public boolean printChanges(ChangeQuery query, boolean isJson) throws IOException {
         HistoryOutput output =
-                new HistoryOutput(out, isJson, query::words, history.removedVersions(), warnings);
+                new HistoryOutput(out, isJson, query::words, history.removedVersions());
         if (isJson) {
             forEachExpanded(query, output::add); // released scripts expect no gaps
             return output.finish();
@@ -177,7 +172,7 @@ public record ChangeListing(
             Subject subject, ChangeFilter filter, ChangeOutput.Form form, boolean isBySteps)
             throws IOException {
         RemovedVersions removed = history.removedVersions();
-        ChangeOutput output = new ChangeOutput(out, form, warnings);
+        ChangeOutput output = new ChangeOutput(out, form);
         AtomicLong printed = new AtomicLong();
         return history.readSteps(steps -> {
             progress.clear();

@@ -2,7 +2,7 @@
 import { html, nothing } from '../lib/lit-html.js';
 import { PAGE } from '../answers.js';
 import { sentence } from '../text.js';
-import { isSilent, whyNotRecording } from './banner.js';
+import { isSilent } from './banner.js';
 
 /**
  * What `show` makes of an answer, below its warnings; else why there is nothing to see.
@@ -15,17 +15,16 @@ export function shown({ answer, problem }, show) {
   if (answer === undefined || (problem && !problem.isTemporary)) {
     return failure === nothing ? html`<p class="empty waiting">Waiting for the node…</p>` : failure;
   }
-  return html`${failure}${warnings(answer.warnings)}${show(answer)}`;
+  return html`${failure}${warnings(answer)}${show(answer)}`;
 }
 
 function failed({ isTemporary, message }) {
   return html`<p class="failure">${isTemporary ? `This cannot be read now: ${message}` : message}</p>`;
 }
 
-/** Warnings of the node, without that of the banner. */
-function warnings(all = []) {
-  const reason = whyNotRecording();
-  return all.filter(text => !reason || !text.includes(reason)).map(text => html`<p class="notice warning">${sentence(text)}</p>`);
+/** Warnings of the node. While it does not record, the last one says so, and the banner shows that. */
+function warnings({ warnings: all = [], whyNotRecording }) {
+  return all.slice(0, whyNotRecording ? -1 : undefined).map(text => html`<p class="notice warning">${sentence(text)}</p>`);
 }
 
 /** What `show` makes of a list; a sentence if it is empty. */
