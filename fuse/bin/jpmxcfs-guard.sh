@@ -6,17 +6,12 @@
 # job that it waits for may be waiting in the mount, and so may process 1 itself. So nothing here asks systemd.
 #
 # A daemon has a shared lock on the file from the start of its launcher until it has ended.
-# That of an older version has none. After an upgrade without a restart, it counts for as long as it runs.
 set -u
 
 readonly point=$1 lock=$2
 readonly WAIT_SECONDS_MAX=8 # with DEAD_SECONDS, less than 10 s
 readonly DEAD_SECONDS=1     # longer than systemd takes to start the next daemon after a crash
 readonly FAILED=1 KILLED=137
-
-# The control group of the service is beside that of the guard.
-own_group=$(grep '^0::' /proc/self/cgroup)
-readonly service_group=${own_group/%jpmxcfs-guard.service/jpmxcfs.service}
 
 # Sets connection to the number of the FUSE connection at the mount point; fails if there is none.
 find_connection() {
@@ -42,25 +37,6 @@ detach() {
     umount --force --lazy --no-canonicalize --internal-only -- "$point"
 }
 
-# Whether process $1 is the daemon of the service. One that has ended has no arguments, even before it is reaped.
-is_daemon() {
-    local name
-    [[ -n $1 ]] && grep -qxF -- "$service_group" "/proc/$1/cgroup" &&
-        read -r -d '' name <"/proc/$1/cmdline" && [[ $name == pmxcfs ]]
-} 2>/dev/null
-
-# Sets older_daemon to the id of a daemon that runs without the lock; to nothing if there is none.
-find_older_daemon() {
-    local file pid
-    older_daemon=
-    while read -r file; do
-        pid=${file//[!0-9]/}
-        ! is_daemon "$pid" || older_daemon=$pid
-    done < <(grep -lsxF -- "$service_group" /proc/[0-9]*/cgroup)
-    # Afterwards, because a launcher takes the lock before it becomes the daemon.
-    flock --nonblock "$lock" true || older_daemon=
-}
-
 # Ends the mount if it is dead or does not answer, unless a daemon has been started. The lock then keeps the next one
 # from taking the mount over meanwhile. The subshell closes the descriptors.
 check_mount() (
@@ -73,12 +49,6 @@ check_mount() (
     probe "$WAIT_SECONDS_MAX"
     case $? in
         "$KILLED")
-            # Calls have waited for long enough, so the mount ends as soon as that daemon does.
-            while is_daemon "$older_daemon"; do
-                ((is_stopping)) && return 0
-                probe "$DEAD_SECONDS"
-                (($? == KILLED)) || return 0
-            done
             flock --nonblock "$locked" || return 0
             echo 1 >&"$aborting"
             ! find_connection || detach
@@ -98,7 +68,6 @@ mkdir -p -- "${lock%/*}"
 # Whoever can open the file can lock it.
 (umask 077 && : >>"$lock") || exit
 
-find_older_daemon
 is_stopping=0
 trap 'is_stopping=1' TERM
 until ((is_stopping)); do
