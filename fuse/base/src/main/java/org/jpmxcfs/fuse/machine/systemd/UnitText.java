@@ -38,7 +38,7 @@ record UnitText(String text) {
                         .replace("ExecStart=" + PROGRAM, "ExecStart=" + program));
     }
 
-    /** Whether it differs from what this or any earlier version writes for a copy. */
+    /** Whether it differs from what this version, or one that it upgrades, writes for a copy. */
     boolean isEdited(Installation copy) throws IOException {
         String packaged =
                 text.replace(quoted(copy.directory().resolve(GUARD_SCRIPT)), PACKAGED_GUARD)

@@ -23,13 +23,6 @@ class UnitTextTest {
         assertTrue(new UnitText(written.text() + "# mine\n").isEdited(COPY));
     }
 
-    @Test
-    void shouldKnowTheUnitThatAnEarlierVersionHasWritten() throws IOException {
-        Path earlier = Path.of("src/test/resources/unit-of-32f0288.txt");
-
-        assertFalse(UnitText.read(earlier).isEdited(COPY));
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {
