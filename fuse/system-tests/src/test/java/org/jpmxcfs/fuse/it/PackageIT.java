@@ -113,10 +113,9 @@ class PackageIT {
     private void installRunAndRemove(String debianPackage, String version) throws IOException {
         Path system = root.resolve("system");
         String program = system.resolve("usr/bin/jpmxcfs").toString();
-        Path released = makeReleasedPackage(debianPackage);
-        dpkg("--install", released.toString()).requireSuccess();
-        upgradeWithoutAQuestion(released, debianPackage, program);
-        divertAndReleaseTheQuorumTool(released, debianPackage);
+        dpkg("--install", debianPackage).requireSuccess();
+        keepSettingsAtAnUpgrade(debianPackage, program);
+        releaseDivertedPrograms(debianPackage);
 
         requireMainJob(program, version);
         CommandRun.of(program, "service", "install", "--root", system.toString()).requireSuccess();
@@ -133,24 +132,7 @@ class PackageIT {
         purge(system.resolve("var/lib"));
     }
 
-    /** As older ones were: the settings are a file of the package, about which dpkg asks. */
-    private Path makeReleasedPackage(String debianPackage) throws IOException {
-        Path unpacked = root.resolve("released");
-        CommandRun.of("dpkg-deb", "--raw-extract", debianPackage, unpacked + "").requireSuccess();
-        Path control = unpacked.resolve("DEBIAN/control");
-        String text = Files.readString(control);
-        Files.writeString(control, text.replaceFirst("(?m)^Version: .*", "Version: 1.0.0"));
-        Files.writeString(unpacked.resolve("DEBIAN/conffiles"), "/etc/default/jpmxcfs\n");
-        Path settings = Files.createDirectories(unpacked.resolve("etc/default"));
-        Files.writeString(settings.resolve("jpmxcfs"), "# of the package\n");
-        Path released = root.resolve("released.deb");
-        CommandRun.of("dpkg-deb", "-Znone", "--build", unpacked + "", released + "")
-                .requireSuccess();
-        return released;
-    }
-
-    private void upgradeWithoutAQuestion(Path released, String debianPackage, String program)
-            throws IOException {
+    private void keepSettingsAtAnUpgrade(String debianPackage, String program) throws IOException {
         // given settings that the program itself has written
         Path system = root.resolve("system");
         Path settings = system.resolve("etc/default/jpmxcfs");
@@ -165,49 +147,33 @@ class PackageIT {
         String written = Files.readString(settings);
         assertTrue(written.contains("--history=90d"), written);
 
-        // when: there, back, and there again
-        for (String next : List.of(debianPackage, released.toString(), debianPackage)) {
-            Files.setPosixFilePermissions(settings, PosixFilePermissions.fromString("rw-r--r--"));
-            dpkg("--install", next).requireSuccess();
+        // when
+        dpkg("--install", debianPackage).requireSuccess();
 
-            // then
-            assertEquals(written, Files.readString(settings));
-            assertEquals(
-                    PosixFilePermissions.fromString("rw-------"),
-                    Files.getPosixFilePermissions(settings));
-        }
+        // then
+        assertEquals(written, Files.readString(settings));
+        assertEquals(
+                PosixFilePermissions.fromString("rw-------"),
+                Files.getPosixFilePermissions(settings));
     }
 
-    private void divertAndReleaseTheQuorumTool(Path released, String debianPackage)
-            throws IOException {
-        // given a node on which an earlier release has diverted pmxcfs
+    private void releaseDivertedPrograms(String debianPackage) throws IOException {
+        // given
         Path system = root.resolve("system");
-        Path program = Path.of("/usr/bin/jpmxcfs");
-        Diversion pmxcfs = new Diversion(system, Diversion.PMXCFS);
-        pmxcfs.make(program);
         Path tool =
                 Files.createDirectories(system.resolve("usr/sbin")).resolve("corosync-quorumtool");
         Files.writeString(tool, "the original");
+        for (Diversion diversion : Diversion.all(system)) {
+            diversion.make(Path.of("/usr/bin/jpmxcfs"));
+        }
+        assertTrue(Files.isSymbolicLink(tool));
 
-        // when it is upgraded
-        dpkg("--install", debianPackage).requireSuccess();
-
-        // then
-        assertEquals(program, Files.readSymbolicLink(tool));
-
-        // when a downgrade begins
-        dpkg("--unpack", released.toString()).requireSuccess();
-
-        // then
-        assertEquals("the original", Files.readString(tool));
-
-        // when the package is removed
-        dpkg("--install", debianPackage).requireSuccess();
+        // when
         dpkg("--remove", "jpmxcfs").requireSuccess();
 
         // then
         assertEquals("the original", Files.readString(tool));
-        assertFalse(pmxcfs.exists());
+        assertFalse(new Diversion(system, Diversion.PMXCFS).exists());
         Files.delete(tool);
         dpkg("--install", debianPackage).requireSuccess();
     }

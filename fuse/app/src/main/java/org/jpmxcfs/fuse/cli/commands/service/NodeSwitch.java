@@ -144,7 +144,7 @@ public final class NodeSwitch implements AutoCloseable {
             plan.add(steps.replaceObserver());
         }
         plan.add(steps.enableService());
-        if (diverts || isDiverted()) { // an earlier release has diverted only pmxcfs
+        if (diverts || isDiverted()) { // they follow to another installation
             plan.add(steps.divert());
         }
         if (!isHandover) {
