@@ -225,17 +225,8 @@
     return seconds ? Ext.Date.format(new Date(seconds * 1000), "Y-m-d H:i:s") : "";
   }
 
-  // A daemon of an older release sends no name, no summary, and nothing in the words of Proxmox's web UI.
-  function nameOf(row) {
-    return row.changeName ?? row.number;
-  }
-
   function summaryOf(row) {
     return row.inGap ? `${row.summary} (in a gap: time and author unknown)` : row.summary;
-  }
-
-  function displayOf(row) {
-    return row.display ?? { title: row.object, description: row.summary ?? row.action, mentions: [] };
   }
 
   function shownSetting({ name, label, before, after, shownBefore, shownAfter, byItems }) {
@@ -249,7 +240,7 @@
   }
 
   function rowClass(row) {
-    const { emphasis } = displayOf(row);
+    const { emphasis } = row.display;
     if (isGap(row)) {
       return `jpmxcfs-row jpmxcfs-${row.gapEnd === 0 ? "start" : "gap"}`;
     }
@@ -277,7 +268,7 @@
 
   // The entry in Proxmox's tree and its page, if the user has them. The tree lists only what the user may read.
   function placeOf(row) {
-    const name = displayOf(row).link;
+    const name = row.display.link;
     if (typeof name !== "string") {
       return undefined;
     }
@@ -306,7 +297,7 @@
   }
 
   function objectHtml(row) {
-    const title = escaped(displayOf(row).title);
+    const title = escaped(row.display.title);
     if (isGap(row)) {
       const symbol = row.gapEnd === 0 ? icon("flag-o") : icon("exclamation-triangle");
       return line(symbol + title, row.gapEnd === 0 ? "" : "jpmxcfs-strong");
@@ -325,8 +316,8 @@
   }
 
   function descriptionHtml(row) {
-    const { description, emphasis, mentions } = displayOf(row);
-    const text = isGap(row) && row.display ? gapText(row) : description.replaceAll(" -> ", " \u2192 ");
+    const { description, emphasis, mentions } = row.display;
+    const text = isGap(row) ? gapText(row) : description.replaceAll(" -> ", " \u2192 ");
     const [symbol, tip] = EMPHASES[emphasis] ?? [];
     const mark = symbol ? icon(symbol, `jpmxcfs-mark jpmxcfs-${emphasis}`, tip) : "";
     const words = withChangeLinks(text, (name) => mentions.includes(name));
@@ -357,7 +348,7 @@
 
   function factsHtml(row) {
     const facts = {
-      Change: nameHtml(nameOf(row)),
+      Change: nameHtml(row.changeName),
       [gettext("Node")]: escaped(row.node),
       [gettext("Address")]: escaped(row.client),
       Request: escaped(row.request),
@@ -430,7 +421,7 @@
     const [reason, ...remedies] = error.message.split("; ");
     const [advice, ...ways] = remedies.join("; ").split(COMMAND);
     const trimmed = (text) => text.replace(/^[ ,;]+|(?:^|[ ,;]+)(?:or|run)\s*$/g, "");
-    let html = reasonHtml(reason.replace(`change ${nameOf(row)} cannot`, "this change cannot"));
+    let html = reasonHtml(reason.replace(`change ${row.changeName} cannot`, "this change cannot"));
     html += trimmed(advice) && `<p class="jpmxcfs-text">${withChangeLinks(sentence(trimmed(advice)), () => true)}</p>`;
     for (let place = 0; place < ways.length; place += 2) {
       const effect = trimmed(ways[place + 1]).replace(/^in a root shell ?/, "");
@@ -438,7 +429,7 @@
       html += paragraph(`As root on ${node}${rest && `, this ${rest}`}:`) + commandHtml(ways[place]);
     }
     if (!ways.length && !IS_LATE.test(error.message)) {
-      html += paragraph(`As root on ${row.source}, this says more:`) + commandHtml(`jpmxcfs undo ${nameOf(row)}`);
+      html += paragraph(`As root on ${row.source}, this says more:`) + commandHtml(`jpmxcfs undo ${row.changeName}`);
     }
     return html;
   }
@@ -474,7 +465,7 @@
 
   const CSV_COLUMNS = {
     time: (row) => new Date(row.time * 1000).toISOString().replace(".000", ""),
-    name: nameOf,
+    name: (row) => row.changeName,
     user: (row) => row.user,
     node: (row) => row.node,
     object: (row) => row.object,
@@ -831,12 +822,12 @@
   // The dialog also shows a refusal, because a part of the change may still be undone.
   async function previewUndo(row, unmet, path, afterwards, showChange) {
     // The route of its id has no guest now, or a later one.
-    if (row.guest && row.display && !row.display.link) {
+    if (row.guest && !row.display.link) {
       tell(gettext("Undo"), [`The tab cannot undo this change: ${row.display.title} was destroyed later.`]);
       return;
     }
     const { source } = row;
-    const names = row.choices ?? []; // an older daemon offers none
+    const names = row.choices;
     const chosen = new Set(names.filter((name) => !unmet.some((need) => need.setting === name)));
     let preview;
     const checkbox = (name) => ({
@@ -850,7 +841,7 @@
     });
     const choices = { xtype: "checkboxgroup", fieldLabel: "Settings to undo", labelAlign: "top", columns: 3 };
     const dialog = Ext.create("Ext.window.Window", {
-      title: escaped(`Undo change ${nameOf(row)}${row.guest ? ` of ${displayOf(row).title}` : ""}`),
+      title: escaped(`Undo change ${row.changeName}${row.guest ? ` of ${row.display.title}` : ""}`),
       cls: "jpmxcfs-dialog",
       modal: true,
       width: 600,
@@ -928,7 +919,7 @@
       column(gettext("Node"), (row) => line(escaped(row.node)), { width: 90, widthMin: WIDE_PIXELS }),
       column("Object", objectHtml, { flex: 1, maxWidth: 300, widthMin: NARROW_PIXELS }),
       column(gettext("Description"), descriptionHtml, { flex: 1.8 }),
-      column("Change", (row) => nameHtml(nameOf(row)), { width: 90, widthMin: WIDE_PIXELS }),
+      column("Change", (row) => nameHtml(row.changeName), { width: 90, widthMin: WIDE_PIXELS }),
     ];
   }
 
@@ -966,7 +957,7 @@
         textColumn(gettext("Time"), (one) => timeText(one.time), { width: TIME_PIXELS }),
         textColumn(gettext("User name"), (one) => one.user, { width: 130 }),
         textColumn("Applied by", (one) => one.appliedBy, { width: 130, hidden: !settings.some((it) => it.appliedBy) }),
-        column("Change", (one) => withChangeLinks(String(nameOf(one)), () => true), { width: 90 }),
+        column("Change", (one) => withChangeLinks(one.changeName, () => true), { width: 90 }),
       ],
     };
     const size = { modal: true, width: 900, height: 500, layout: "fit" };
@@ -992,14 +983,14 @@
   }
 
   function isInHeading(row, search = "") {
-    const { title, description } = displayOf(row);
+    const { title, description } = row.display;
     const heading = [row.object, title, description, row.changeName, row.user, row.client].join(" ").toLowerCase();
     const words = search.toLowerCase().split(/\s+/);
     return words.every((word) => heading.includes(word));
   }
 
   function isSameRow(row, other) {
-    return row.object === other?.object && (nameOf(row) || row.time) === (nameOf(other) || other.time);
+    return row.object === other?.object && (row.changeName || row.time) === (other.changeName || other.time);
   }
 
   // Fills one grid. Numbers of changes belong to one node's history, so later requests name that node.

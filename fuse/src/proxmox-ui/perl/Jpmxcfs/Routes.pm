@@ -212,17 +212,7 @@ sub changes {
     my @others = grep { $_ ne PVE::INotify::nodename() } recording_nodes();
     my @elsewhere = merged(periods_of(@others));
     my %request = (user => $user, query => \%query, elsewhere => \@elsewhere);
-    my $page = Jpmxcfs::Daemon::ask({ request => 'tab-changes', %request });
-    # An older daemon ignores these filters.
-    if ((length $query{search} || @{ $query{kinds} }) && any { !defined $_->{kind} } @{ $page->{changes} }) {
-        Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, 'this jpmxcfs cannot search; upgrade it');
-    }
-    # The rows of gaps, and those that only count further objects, never have a mark.
-    my @objects = grep { $_->{number} && ($_->{kind} // 'unknown') ne '' } @{ $page->{changes} };
-    if ($parameters->{marked} && any { !$_->{display} || !$_->{display}{emphasis} } @objects) {
-        Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, 'this jpmxcfs cannot filter by marks; upgrade it');
-    }
-    return $page;
+    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', %request });
 }
 
 sub add_route {
@@ -336,10 +326,6 @@ add_plan_routes(
         my @only = split /,/, $_[0]{only} // '';
         my %request = (user => user_for_guest($guest), guest => 0 + $guest, change => $change, only => \@only);
         my $plan = Jpmxcfs::Daemon::ask({ request => 'tab-undo', announces => $_[1], %request });
-        # An older daemon ignores the choice, and plans the whole undo.
-        if (@only && !$plan->{only}) {
-            Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, 'this jpmxcfs undoes only whole changes; upgrade it');
-        }
         return $plan if !$plan->{undone};
         return Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, $plan->{notes}[0], errors => { undone => 1 });
     },

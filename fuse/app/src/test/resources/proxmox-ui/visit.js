@@ -4,7 +4,14 @@
   const HTML = "<img alt=x>";
   const pass = (millis) => new Promise((resolve) => setTimeout(resolve, millis)); // of the browser's virtual time
   const answer = (...all) => answers.push(...all.map((data) => (data?.message || data === SILENCE ? data : { data })));
-  const page = (older, ...changes) => ({ source: "node2", older, changes });
+  const plain = ({ object: title, action, summary: description = action, guest }) => ({
+    title,
+    description,
+    link: guest ? String(guest) : null,
+    mentions: [],
+  });
+  const complete = (one) => ({ changeName: String(one.number), choices: [], display: plain(one), ...one });
+  const page = (older, ...changes) => ({ source: "node2", older, changes: changes.map(complete) });
   const settings = [{ name: "description", before: HTML, after: "a & b" }, { name: "cores", after: "2" }];
   const row = { number: 7, time: 1, user: HTML, node: "n", object: `vm 100 ${HTML}`, action: "changed", settings };
   const undoable = { ...row, changeName: "kqzmtwbr", summary: `cores set to ${HTML}`, guest: 100 };
@@ -37,7 +44,7 @@
     grid = panel({ type: "qemu", vmid: 100 }).open("jpmxcfs-history");
   });
   const creation = { ...row, settings: [], action: "created" };
-  await step("older changes, as an older daemon sends them", [page(5), page(0, creation)], () => grid.press("older"));
+  await step("older changes", [page(5), page(0, creation)], () => grid.press("older"));
   await step("the end", [], async () => {
     grid.press("older");
     await grid.select(1);

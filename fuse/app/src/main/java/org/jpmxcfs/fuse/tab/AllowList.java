@@ -177,10 +177,7 @@ final class AllowList {
         if (FileFamily.DATACENTER.has(path)) {
             return user.auditsDatacenter();
         }
-        return FileFamily.BY_OBJECT.has(path)
-                && (user.hasObjectPaths()
-                        ? hasNoKnownObjects(file) && user.auditsEverything()
-                        : user.auditsDatacenter());
+        return FileFamily.BY_OBJECT.has(path) && hasNoKnownObjects(file) && user.auditsEverything();
     }
 
     private static boolean hasNoKnownObjects(ChangedFile file) {

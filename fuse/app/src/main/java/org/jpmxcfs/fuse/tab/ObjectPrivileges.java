@@ -56,7 +56,7 @@ final class ObjectPrivileges {
                     user.hasAny(GROUPS, SYS_AUDIT, GROUP_ALLOCATE)
                             || user.hasAny(
                                     GROUPS + '/' + name, SYS_AUDIT, GROUP_ALLOCATE, USER_MODIFY);
-            case ROLE -> user.hasObjectPaths(); // every user may read roles
+            case ROLE -> true; // every user may read roles
             case PERMISSION ->
                     user.hasAny("/access", SYS_AUDIT) || mayGrantOn(name.split(" ", 2)[0]);
             case POOL -> user.hasAny("/pool/" + name, "Pool.Audit");

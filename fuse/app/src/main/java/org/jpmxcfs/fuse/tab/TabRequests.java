@@ -17,12 +17,7 @@ public final class TabRequests {
      */
     @JsonTypeName("tab-changes")
     public record ListChanges(TabUser user, TabQuery query, List<Coverage.Period> elsewhere)
-            implements Request<TabChanges> {
-        /** An older package of the tab knows no periods. */
-        public ListChanges {
-            elsewhere = elsewhere == null ? List.of() : List.copyOf(elsewhere);
-        }
-    }
+            implements Request<TabChanges> {}
 
     /** Asks who set each present setting of a guest. */
     @JsonTypeName("tab-blame")
@@ -37,12 +32,7 @@ public final class TabRequests {
     @JsonTypeName("tab-undo")
     public record PlanUndo(
             TabUser user, long guest, long change, List<String> only, boolean announces)
-            implements Request<TabUndo> {
-        /** An older package of the tab names no settings. */
-        public PlanUndo {
-            only = only == null ? List.of() : List.copyOf(only);
-        }
-    }
+            implements Request<TabUndo> {}
 
     /** Asks how the History tab can undo any other change. */
     @JsonTypeName("tab-plan")

@@ -69,8 +69,8 @@ public record TabUser(
                 && hasThroughout("/access", SYS_AUDIT)
                 && hasThroughout("/storage", "Datastore.Audit")
                 && hasThroughout("/sdn", "SDN.Audit")
-                && (!hasObjectPaths()
-                        || (hasThroughout("/pool", "Pool.Audit") && auditsAllMappings()));
+                && hasThroughout("/pool", "Pool.Audit")
+                && auditsAllMappings();
     }
 
     boolean auditsAllMappings() {
@@ -80,11 +80,6 @@ public record TabUser(
     /** Whether Proxmox's cluster log shows this user what others did. */
     boolean readsLog() {
         return has("/", "Sys.Syslog");
-    }
-
-    /** False for an older package, which passes no privileges on users, storages and networks. */
-    boolean hasObjectPaths() {
-        return privileges.containsKey(INHERITED);
     }
 
     /** Whether the user has one of some privileges on a path, granted there or inherited. */

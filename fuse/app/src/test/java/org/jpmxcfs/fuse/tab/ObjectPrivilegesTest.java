@@ -100,11 +100,8 @@ class ObjectPrivilegesTest {
     }
 
     @Test
-    void shouldShowRolesToAllUnlessThePackageIsOlder() throws IOException {
-        ObjectKey role = new ObjectKey(ObjectKind.ROLE, "r");
-
-        assertTrue(mayRead(user("c@pve", "/*="), role));
-        assertFalse(mayRead(user("c@pve", "/=Sys.Audit"), role));
+    void shouldShowRolesToAll() throws IOException {
+        assertTrue(mayRead(user("c@pve", "/*="), new ObjectKey(ObjectKind.ROLE, "r")));
     }
 
     @Test

@@ -67,7 +67,7 @@ class TabChangesTest {
                     /nodes/node1=Sys.Audit                              | node-firewall node1
                     /nodes/node2=Sys.Audit                              | ''
                     /=Sys.Syslog                                        | ''
-                    /=Sys.Audit                                         | datacenter, file storage.cfg, file user.cfg, firewall, node node1
+                    /=Sys.Audit                                         | datacenter, firewall, node node1
                     """)
     void shouldShowEachUserWhatProxmoxLetsThatUserRead(String privileges, String objects)
             throws IOException {

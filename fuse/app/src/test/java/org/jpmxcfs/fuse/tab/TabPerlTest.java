@@ -266,24 +266,6 @@ class TabPerlTest {
     }
 
     @Test
-    void shouldNotPassOnAWholeUndoFromADaemonThatIgnoresTheChoice() throws IOException {
-        Handlers older = new Handlers();
-        older.answer(
-                TabRequests.PlanUndo.class,
-                asked ->
-                        new TabUndo(
-                                "", "", "", List.of(), List.of(), List.of(), "", List.of(), false,
-                                null, ""));
-        try (ControlServer server = new ControlServer(socket(), older)) {
-            server.start(false);
-
-            assertEquals(
-                    "409 this jpmxcfs undoes only whole changes; upgrade it\n",
-                    patiently("undo", "vmid=100", "change=1", "only=cores"));
-        }
-    }
-
-    @Test
     void shouldPassEveryPathThatIsAnExceptionWithARequestForFindings() {
         AtomicReference<TabUser> user = new AtomicReference<>();
         Handlers handlers = new Handlers();
