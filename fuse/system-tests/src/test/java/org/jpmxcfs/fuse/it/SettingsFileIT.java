@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
@@ -46,14 +45,10 @@ class SettingsFileIT {
     }
 
     private static List<byte[]> files() {
-        List<String> texts =
-                FORMS.stream()
-                        .map(form -> form.replace("NAME", "JPMXCFS_OPTIONS"))
-                        .map(form -> form.formatted("--metrics=9100", "--history=3y"))
-                        .toList();
-        return Stream.concat(
-                        texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)),
-                        Stream.of(texts.get(2).getBytes(StandardCharsets.UTF_16LE)))
+        return FORMS.stream()
+                .map(form -> form.replace("NAME", "JPMXCFS_OPTIONS"))
+                .map(form -> form.formatted("--metrics=9100", "--history=3y"))
+                .map(text -> text.getBytes(StandardCharsets.UTF_8))
                 .toList();
     }
 

@@ -220,6 +220,14 @@ class SystemdIT {
         assertTrue(refused.err().matches("(?s).*keeps running.*--histroy.*"), refused::toString);
         assertEquals(before, mainProcess());
 
+        system.sh("echo JPMXCFS_OPTIONS=--web | iconv -t UTF-16 >/etc/default/jpmxcfs");
+
+        CommandRun unread = run("dpkg", "--configure", "--pending");
+
+        assertEquals(1, unread.status(), unread::toString);
+        assertTrue(unread.err().matches("(?s).*keeps running.*UTF-16.*"), unread::toString);
+        assertEquals(before, mainProcess());
+
         write("/etc/default/jpmxcfs", "JPMXCFS_OPTIONS=--group=nobody-has-this");
 
         CommandRun failed = run("dpkg", "--configure", "--pending");

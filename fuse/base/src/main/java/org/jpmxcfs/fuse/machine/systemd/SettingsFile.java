@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.machine.systemd;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.UserException;
 
 /**
  * The text of {@code /etc/default/jpmxcfs}, as the units read it: by the rules of systemd's {@code
@@ -61,9 +61,11 @@ final class SettingsFile {
     static SettingsFile read(Path file) throws IOException {
         byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
         String text = Names.ofBytes(bytes);
-        if (text.startsWith("\u00FF\u00FE") || text.startsWith("\u00FE\u00FF")) {
-            text = Names.ofText(new String(bytes, StandardCharsets.UTF_16));
-        } else if (text.startsWith(BYTE_ORDER_MARK)) {
+        if (text.indexOf('\0') >= 0) {
+            throw new UserException(
+                    file + " has zero bytes, as text in UTF-16 does: save it as UTF-8");
+        }
+        if (text.startsWith(BYTE_ORDER_MARK)) {
             text = text.substring(BYTE_ORDER_MARK.length());
         }
         text = text.replace("\r\n", "\n").replace('\r', '\n');

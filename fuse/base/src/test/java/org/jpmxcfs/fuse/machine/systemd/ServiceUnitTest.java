@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.machine.systemd;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -103,6 +105,21 @@ class ServiceUnitTest {
         assertEquals(
                 "rw-------",
                 PosixFilePermissions.toString(Files.getPosixFilePermissions(defaults)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE"})
+    void shouldNeitherReadNorReplaceSettingsInUtf16(String charset) throws IOException {
+        ServiceUnit unit = new ServiceUnit(root, ServiceUnit.NAME);
+        byte[] saved = "JPMXCFS_OPTIONS=--web\r\n".getBytes(charset);
+        Files.createDirectories(unit.defaults().getParent());
+        Files.write(unit.defaults(), saved);
+
+        UserException refused = assertThrows(UserException.class, unit::options);
+        assertThrows(UserException.class, () -> unit.setOptions("--debug"));
+
+        assertTrue(refused.getMessage().contains("UTF-16"), refused::toString);
+        assertArrayEquals(saved, Files.readAllBytes(unit.defaults()));
     }
 
     @Test
