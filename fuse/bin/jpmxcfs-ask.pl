@@ -1,7 +1,7 @@
 # Lets the history process of a daemon run a command that only reads, which spares a start of Java:
 #   perl jpmxcfs-ask.pl LAUNCHER BUILD-ID WORD...
 # If no daemon takes the command in time, the launcher runs it in Java, which also explains each failure of the node.
-# Only modules of perl-base may be used: every Debian has it, but not JSON::PP or MIME::Base64.
+# It does so too on a machine that has only perl-base, which lacks MIME::Base64.
 use strict;
 
 my $SOCKETS = '/run/jpmxcfs';
@@ -100,13 +100,6 @@ sub request {
         has_journal() ? 'true' : 'false', json_string($build);
 }
 
-# Base64 is uuencode with another alphabet and without a length before each line.
-sub from_base64 {
-    my ($text) = @_;
-    $text =~ tr{A-Za-z0-9+/=}{ -_}d;
-    return join '', map { unpack 'u', chr(32 + int(length($_) * 3 / 4)) . $_ } unpack '(a60)*', $text;
-}
-
 # Requires that the mount is there and answers. A child asks: only its end frees it from a mount that is stuck.
 sub require_mount {
     my ($point) = @_;
@@ -125,6 +118,7 @@ sub require_mount {
 sub ask {
     local $SIG{ALRM} = sub { die "no answer\n" };
     local $SIG{PIPE} = 'IGNORE';
+    require MIME::Base64;
     my ($reply, $point);
     for (1 .. $TRIES_MAX) {
         alarm $SECONDS_MAX;
@@ -154,12 +148,12 @@ if (!%result) {
 
 local $SIG{PIPE} = sub { };    # the reader may have seen enough
 binmode $_ for \*STDOUT, \*STDERR;
-print {*STDERR} from_base64($result{err});
+print {*STDERR} MIME::Base64::decode_base64($result{err});
 my $out = \*STDOUT;
 if (length $result{pager} && open(my $pager, '|-', '/bin/sh', '-c', $result{pager} =~ s/\\(.)/$1/gr)) {
     binmode $pager;
     $out = $pager;
 }
-print {$out} from_base64($result{out});
+print {$out} MIME::Base64::decode_base64($result{out});
 close $out;
 exit $result{exitStatus};

@@ -1,7 +1,7 @@
 # Stands in for corosync-quorumtool, which pvecm runs, after 'jpmxcfs service install --divert':
 #   perl jpmxcfs-quorumtool.pl WORD...
 # On a Raft member it reports the quorum of /etc/pve in the layout of the original. Otherwise the original runs.
-# Monitors call it every minute, so it starts no Java. Only modules of perl-base may be used.
+# Monitors call it every minute, so it starts no Java.
 use strict;
 use warnings;
 use Socket qw(getaddrinfo getnameinfo AI_NUMERICHOST NI_NUMERICHOST NIx_NOSERV);
@@ -65,24 +65,6 @@ sub read_status {
     alarm 0;
     kill 'KILL', $child;
     return $json // '';
-}
-
-# Takes one value from the tokens of a JSON text. Strings keep their escapes, which names and addresses do not have.
-sub take_value {
-    my ($tokens) = @_;
-    my $token = shift @$tokens // die "incomplete\n";
-    if ($token eq '{' || $token eq '[') {
-        my @items;
-        push @items, take_value($tokens) while ($tokens->[0] // '') !~ /^[\]}]/;
-        shift @$tokens;
-        return $token eq '{' ? {@items} : \@items;
-    }
-    return $token =~ /^"(.*)"\z/s ? $1 : $token eq 'false' || $token eq 'null' ? 0 : $token;
-}
-
-sub parse_json {
-    my ($text) = @_;
-    return eval { take_value([ $text =~ /("(?:[^"\\]++|\\.)*+"|[][{}]|[-+.\w]+)/g ]) };
 }
 
 # Who is present, and with how many votes. A standby has neither a vote nor a row.
@@ -224,7 +206,12 @@ my $options = parse_options(@ARGV);
 run_original() if !$options || $options->{command} =~ /[fv]/;
 
 my $is_member = has_data_of_member();
-my $status = parse_json(read_status($is_member ? $MEMBER_SECONDS_MAX : $OTHER_SECONDS_MAX));
+if (!eval { require JSON::PP }) {
+    run_original() if !$is_member;
+    fail("the quorum of a Raft member cannot be read without the module JSON::PP; run 'apt install perl'");
+}
+my $json = read_status($is_member ? $MEMBER_SECONDS_MAX : $OTHER_SECONDS_MAX);
+my $status = eval { JSON::PP::decode_json($json) };
 run_original() if $status ? ($status->{mode} // '') ne 'cluster' : !$is_member;
 
 if ($options->{command} eq 'e') {

@@ -129,6 +129,17 @@ class LauncherTest {
 
     @Test
     @NeedsRoot
+    void shouldStartJavaOnAMachineWithOnlyPerlBase() throws Exception {
+        Files.writeString(Files.createDirectory(dir.resolve("MIME")).resolve("Base64.pm"), "die");
+        variables = Map.of("PERL5LIB", dir.toString());
+
+        CommandRun run = launchBeside(request -> output(0, "answered", "", false), "diff");
+
+        assertEquals(new CommandRun(0, "started\n", ""), run);
+    }
+
+    @Test
+    @NeedsRoot
     void shouldStartJavaIfTheDaemonRefuses() throws Exception {
         CommandRun run =
                 launchBeside(

@@ -29,10 +29,10 @@ import org.jpmxcfs.log.util.ShellWord;
 public final class BootedSystem implements AutoCloseable {
     /** What the package needs, so that it can be installed without a network. */
     private static final String PACKAGES =
-            "systemd,systemd-sysv,dbus,procps,psmisc,openjdk-17-jre-headless,libfuse2,libqb100,corosync,iproute2";
+            "systemd,systemd-sysv,dbus,procps,psmisc,openjdk-17-jre-headless,libfuse2,libqb100,corosync,iproute2,perl";
 
     private static final Path KEPT =
-            Path.of(System.getProperty("user.home"), ".cache/jpmxcfs/bookworm-3");
+            Path.of(System.getProperty("user.home"), ".cache/jpmxcfs/bookworm-4");
     private static final String MIRROR = "http://deb.debian.org/debian";
     private static final String PROXY =
             "http_proxy=" + System.getenv().getOrDefault("JPMXCFS_TEST_PROXY", "");
