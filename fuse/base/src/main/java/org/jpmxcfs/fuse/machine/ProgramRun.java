@@ -15,10 +15,15 @@ public record ProgramRun(int status, String text) {
     // Longer than the unit lets a start take.
     private static final long SECONDS_MAX = 120;
 
+    /** The text for an output in UTF-8; {@link #text} has a character for each byte. */
+    public String utf8() {
+        return new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
     /** The file that a shell would run for this name. */
     public static Optional<Path> onPath(String name) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
-                .map(directory -> Path.of(directory, name))
+                .map(directory -> Path.of(directory).resolve(name))
                 .filter(Files::isExecutable)
                 .findFirst();
     }

@@ -31,10 +31,8 @@ final class VersionCheck {
                 Stream.of(ServiceUnit.NAME, ServiceUnit.OBSERVER)
                         .filter(name -> ServiceUnit.runs(name, pid))
                         .findFirst();
-        Optional<Installation> afterRestart =
-                unit.flatMap(name -> new ServiceUnit(Path.of("/"), name).started())
-                        .or(() -> RunningProgram.of(pid).map(RunningProgram::installation));
-        Optional<Release> newer = afterRestart.flatMap(next -> newerIn(next, daemon));
+        Optional<Release> newer =
+                RunningProgram.of(pid).flatMap(running -> newerIn(running.installation(), daemon));
         if (newer.isPresent()) {
             DataDirectory data = new DataDirectory(Path.of(daemon.dataDir()));
             String restart =

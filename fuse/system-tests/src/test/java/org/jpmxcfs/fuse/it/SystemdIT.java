@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -99,6 +100,7 @@ class SystemdIT {
 
         run("jpmxcfs", "service", "install", "--yes", "--with=--metrics=9100 --audit=syslog")
                 .requireSuccess();
+        judgeDropInsOfPmxcfs();
         run("systemctl", "start", UNIT).requireSuccess();
 
         assertEquals("active", state());
@@ -116,6 +118,37 @@ class SystemdIT {
         Until.holds(
                 "reported", () -> run(reports).out().contains("file probe: created by root (sh)"));
         assertTrue(run(reports).out().startsWith("[change@32473 index="), run(reports).out());
+    }
+
+    /** Systemd is not told of these files, as administrators forget that. */
+    private void judgeDropInsOfPmxcfs() {
+        String directory = "/run/systemd/system/pve-cluster.service.d";
+        String dropIn = directory + "/mine.conf";
+        system.sh(
+                "mkdir %s; cp /bin/true /bin/ping; setcap cap_net_raw=ep /bin/ping"
+                        .formatted(directory));
+        write(directory + "/harmless.conf", "[Service]\nTimeoutStopSec=91\nExecStartPre=+ping");
+        for (String lines :
+                List.of(
+                        "ExecStart=\nExecStart=/usr/bin/pmxcfs -d",
+                        "ExecStartPre=sh -c 'until ping; do :; done'")) {
+            write(dropIn, "[Service]\n" + lines);
+
+            CommandRun refused = run("jpmxcfs", "service", "install");
+
+            assertEquals(1, refused.status(), refused::toString);
+            assertTrue(refused.err().contains(dropIn), refused::toString);
+        }
+        write(dropIn, "[Service]\nExecStart=\nExecStart=/opt/bin/jpmxcfs\nExecStartPre=ip link");
+
+        String notes = run("jpmxcfs", "service", "install").requireSuccess().err();
+
+        assertTrue(notes.contains(dropIn + ": 'ip link' runs in the sandbox"), notes);
+        assertFalse(notes.contains("harmless"), notes);
+        system.sh("rm -r " + directory);
+        String status = run("jpmxcfs", "service", "status").out();
+        assertTrue(status.matches("(?s).* /opt/bin/jpmxcfs\n.*daemon-reload.*"), status);
+        system.sh("systemctl daemon-reload");
     }
 
     private void comeBackAfterAKill() {
@@ -252,7 +285,9 @@ class SystemdIT {
         run("systemctl", "start", UNIT);
 
         Until.holds("given up", () -> state().equals("failed"));
-        assertEquals(2, run("jpmxcfs", "health").status());
+        CommandRun health = run("jpmxcfs", "health");
+        assertEquals(2, health.status());
+        assertTrue(health.out().contains("has failed: see 'journalctl -u"), health::toString);
         String errors = run("journalctl", "-u", UNIT, "-p", "3", "-o", "cat", "-q").out();
         assertTrue(
                 errors.contains("jpmxcfs: group nobody-has-this: there is no such group"), errors);

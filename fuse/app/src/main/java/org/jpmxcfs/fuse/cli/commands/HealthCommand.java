@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
@@ -20,6 +21,8 @@ import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
@@ -52,13 +55,27 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
     }
 
     private Health health() {
+        boolean isOfSystem = false;
         try {
             Path point = mountPoint.path();
+            isOfSystem = point.equals(NodeConfig.Mount.POINT_OF_SYSTEM);
             return LiveMount.unlessBlocked(point, () -> healthOf(LiveMount.at(point)));
         } catch (UserException failed) {
             Level level = LiveMount.isDenied(failed) ? Level.UNKNOWN : Level.CRITICAL;
-            return HealthCheck.withoutDaemon(level, failed.getMessage(), dataDir.directory());
+            String reason = (isOfSystem ? failedUnit() : "") + failed.getMessage();
+            return HealthCheck.withoutDaemon(level, reason, dataDir.directory());
         }
+    }
+
+    /** The beginning of a reason if the unit of the daemon has failed; otherwise empty. */
+    private static String failedUnit() {
+        Path root = Path.of("/");
+        return Stream.of(ServiceUnit.NAME, ServiceUnit.OBSERVER)
+                .filter(unit -> new ServiceUnit(root, unit).isEnabled())
+                .filter(new Systemctl(root)::hasFailed)
+                .map("%s has failed: see 'journalctl -u %1$s'; "::formatted)
+                .findFirst()
+                .orElse("");
     }
 
     private Health healthOf(LiveMount mount) throws UserException {

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.cli.options.RootOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.machine.systemd.Installation;
+import org.jpmxcfs.fuse.machine.systemd.LoadedUnit;
 import org.jpmxcfs.fuse.machine.systemd.RunningProgram;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
@@ -75,6 +76,7 @@ public final class ServiceCommand extends CommandGroup {
                         options == null ? unit.defaults() + ", JPMXCFS_OPTIONS" : "--with");
         try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
             Optional<String> given = Optional.ofNullable(options);
+            node.checkFilesOfAlias(planning.isDryRun()).forEach(this::note);
             SwitchPlan plan = node.install(given, diverts);
             List<String> losses = node.lossesOfInstall(given);
             boolean hasSwitched =
@@ -87,7 +89,9 @@ public final class ServiceCommand extends CommandGroup {
             planning.json.print(
                     new Installed(
                             unit.target().toString(),
-                            unit.program().toString(),
+                            (planning.isDryRun() ? unit.own() : unit.started())
+                                    .program()
+                                    .toString(),
                             diverts,
                             hasSwitched,
                             plan.texts()));
@@ -118,7 +122,7 @@ public final class ServiceCommand extends CommandGroup {
             planning.confirm();
         }
         plan.run(step -> note(step));
-        plan.outcome().forEach(planning::say);
+        plan.outcome().lines().forEach(planning::say);
         return plan.isHandover();
     }
 
@@ -175,7 +179,13 @@ public final class ServiceCommand extends CommandGroup {
                         ? systemctl.run("is-active", ServiceUnit.NAME).text()
                         : "unknown: systemd is not running";
         status.put("state", state);
-        putPrograms(status, systemctl.programOf(ServiceUnit.NAME), service.started());
+        Optional<LoadedUnit> loaded = LoadedUnit.of(systemctl, ServiceUnit.NAME);
+        putPrograms(
+                status, systemctl.programOf(ServiceUnit.NAME), loaded.flatMap(LoadedUnit::started));
+        if (loaded.filter(LoadedUnit::needsReload).isPresent()) {
+            status.put(
+                    "note", "its files were changed; they count after 'systemctl daemon-reload'");
+        }
         Facts.print(status, json.isWanted(), out());
         return state.equals("active") ? 0 : 1;
     }

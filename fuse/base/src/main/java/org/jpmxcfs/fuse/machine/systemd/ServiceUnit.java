@@ -2,11 +2,11 @@ package org.jpmxcfs.fuse.machine.systemd;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -121,59 +121,27 @@ public final class ServiceUnit {
         return isPackaged(launcher()) ? Installation.PACKAGE : copy;
     }
 
-    /** The program that the unit starts after {@link #write()}. */
-    public Path program() throws IOException {
-        Optional<Path> edited = editedStart();
-        return edited.isPresent()
-                ? UnitText.read(edited.get()).program().orElseThrow()
-                : own().program();
+    /** What systemd starts for it; without a running systemd, what {@link #write()} has named. */
+    public Installation started() throws IOException {
+        Optional<LoadedUnit> loaded = LoadedUnit.of(new Systemctl(root), name);
+        return loaded.flatMap(LoadedUnit::started).orElse(own());
     }
 
-    /** Whether the unit starts the running application after {@link #write()}. */
+    /** Whether systemd starts the running application; ask after {@link #write()} and a reload. */
     public boolean startsOwn() throws IOException {
-        return new Installation(program()).isSame(own());
+        Installation started = started();
+        return started.equals(own()) || started.isSame(own());
     }
 
-    /** The administrator's unit or drop-in that names the program, if there is one. */
-    public Optional<Path> editedStart() throws IOException {
-        return lastWithProgram(
-                withDropIns(isEdited(written) ? Stream.of(written) : Stream.empty()));
+    /** The unit file, if an administrator has edited it. */
+    public Optional<Path> edited() throws IOException {
+        return isEdited(written) ? Optional.of(written) : Optional.empty();
     }
 
-    /** What the unit starts now; empty if it is not installed, or this user may not read it. */
-    public Optional<Installation> started() {
-        try {
-            Optional<Path> start = lastWithProgram(withDropIns(file().stream()));
-            return start.isPresent()
-                    ? UnitText.read(start.get()).program().map(Installation::new)
-                    : Optional.empty();
-        } catch (IOException unreadable) {
-            return Optional.empty();
-        }
-    }
-
-    private static Optional<Path> lastWithProgram(List<Path> files) throws IOException {
-        Optional<Path> last = Optional.empty();
-        for (Path file : files) {
-            if (UnitText.read(file).program().isPresent()) {
-                last = Optional.of(file);
-            }
-        }
-        return last;
-    }
-
-    /** In the order in which systemd reads them. */
-    private List<Path> withDropIns(Stream<Path> unit) throws IOException {
-        List<Path> files = new ArrayList<>(unit.toList());
-        Path directory = written.resolveSibling(name + ".d");
-        if (Files.isDirectory(directory)) {
-            try (Stream<Path> all = Files.list(directory)) {
-                all.filter(file -> file.toString().endsWith(".conf") && Files.isRegularFile(file))
-                        .sorted()
-                        .forEach(files::add);
-            }
-        }
-        return files;
+    /** A unit of pmxcfs in the place of the link by which the service gets its alias. */
+    public Optional<Path> unitInPlaceOfAlias() {
+        return Optional.of(written.resolveSibling(ALIAS))
+                .filter(alias -> Files.exists(alias) && !isLinked(alias));
     }
 
     private boolean isEdited(Path file) throws IOException {
@@ -267,17 +235,34 @@ public final class ServiceUnit {
         return isPackaged(launcher()) && Files.exists(copy.directory());
     }
 
-    /** Deletes the copy unless a unit names it. No daemon may run from it. */
+    /**
+     * Deletes the copy unless any unit or drop-in names it. No daemon may run from it. The files
+     * are searched, since systemd shows only the units that it has loaded, and may not be running.
+     */
     public void deleteUnusedCopy() throws IOException {
-        for (String other : List.of(NAME, GUARD, OBSERVER)) {
-            ServiceUnit unit = new ServiceUnit(root, other);
-            for (Path file : unit.withDropIns(Stream.of(unit.written).filter(Files::exists))) {
-                if (UnitText.read(file).mentions(copy)) {
-                    return;
-                }
+        if (Files.notExists(copy.directory())) {
+            return;
+        }
+        for (String parent : List.of("etc", "run", "usr/local/lib", "usr/lib")) {
+            if (mentionsCopy(root.resolve(parent).resolve("systemd/system"), 2)) {
+                return;
             }
         }
         FileTree.delete(copy.directory());
+    }
+
+    private boolean mentionsCopy(Path path, int depth) throws IOException {
+        if (depth == 0 || !Files.isDirectory(path)) {
+            return Files.isRegularFile(path) && UnitText.read(path).mentions(copy);
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+            for (Path entry : entries) {
+                if (mentionsCopy(entry, depth - 1)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     public Path defaults() {

@@ -19,6 +19,7 @@ public record Systemctl(Path root) {
     // HA waits for its workers, such as a migration, without a limit.
     private static final long STOP_SECONDS_MAX = 3_600;
     private static final long START_SECONDS_MAX = 400; // a stop and a start of the units
+    private static final long ANSWER_SECONDS_MAX = 5; // process 1 may be waiting in the mount
 
     /** Whether systemd runs this system, so that services can be started now. */
     public boolean isRunning() {
@@ -37,6 +38,21 @@ public record Systemctl(Path root) {
         try {
             return isRunning()
                     && run("show", "--property=SubState", "--value", unit).text().equals("start");
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /**
+     * Whether the last start or run of a unit has failed; false if systemd does not say so soon.
+     */
+    public boolean hasFailed(String unit) {
+        List<String> asking = List.of("systemctl", "show", "--property=SubState", "--value", unit);
+        try {
+            return isRunning()
+                    && ProgramRun.of(asking, ANSWER_SECONDS_MAX)
+                            .text()
+                            .matches("failed|auto-restart");
         } catch (IOException unknown) {
             return false;
         }

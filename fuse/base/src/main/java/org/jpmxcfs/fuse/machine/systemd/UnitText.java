@@ -6,9 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jpmxcfs.log.util.Sha256;
 
 /** The content of a unit file, or of a drop-in. */
@@ -19,13 +16,13 @@ record UnitText(String text) {
     private static final String PACKAGED_GUARD =
             Installation.PACKAGE.directory().resolve(GUARD_SCRIPT).toString();
 
-    // See systemd.service(5), "Command lines".
-    private static final Pattern START =
-            Pattern.compile("(?m)^[ \t]*ExecStart[ \t]*=[ \t]*[-@:+!]*(\\S.*)");
-    private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|'[^']*'|\\S+");
-
     static UnitText read(Path file) throws IOException {
         return new UnitText(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+    }
+
+    /** The package's unit of this name. */
+    static UnitText packaged(String name) throws IOException {
+        return new UnitText(resource(name));
     }
 
     /** The package's unit of this name, changed so that it starts a copy. */
@@ -45,30 +42,6 @@ record UnitText(String text) {
                         .replace(quoted(copy.program()), PROGRAM);
         byte[] hash = Sha256.of(packaged.getBytes(StandardCharsets.UTF_8));
         return !resource(KNOWN_UNITS).contains(HexFormat.of().formatHex(hash));
-    }
-
-    /**
-     * The program in its last line {@code ExecStart}; empty if it has none. Behind a wrapper such
-     * as {@code nice}, that is jpmxcfs if the line names it.
-     */
-    Optional<Path> program() {
-        return START.matcher(text.replace("\\\n", " "))
-                .results()
-                .reduce((earlier, later) -> later)
-                .map(line -> programIn(line.group(1)));
-    }
-
-    private static Path programIn(String command) {
-        List<String> words =
-                WORD.matcher(command)
-                        .results()
-                        .map(word -> word.group().replaceAll("^[\"']|[\"']$", ""))
-                        .toList();
-        return Path.of(
-                words.stream()
-                        .filter(word -> word.endsWith("/bin/jpmxcfs"))
-                        .findFirst()
-                        .orElse(words.get(0)));
     }
 
     boolean mentions(Installation installation) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +64,6 @@ class ServiceUnitTest {
         // then
         Path copy = root.resolve("usr/local/lib/jpmxcfs");
         Path program = copy.resolve("bin/jpmxcfs");
-        assertEquals(program, unit.started().orElseThrow().program());
         assertEquals("first", Files.readString(copy.resolve("jpmxcfs.jar")));
         assertEquals("first", Files.readString(copy.resolve("version")));
         Path file = root.resolve("etc/systemd/system/jpmxcfs.service");
@@ -123,6 +123,19 @@ class ServiceUnitTest {
     }
 
     @Test
+    void shouldTellAWholeUnitOfPmxcfsFromItsOwnAlias() throws IOException {
+        ServiceUnit unit = installCopyBesidePackage(ServiceUnit.NAME);
+        Path alias = root.resolve("etc/systemd/system").resolve(ServiceUnit.ALIAS);
+
+        Files.createSymbolicLink(alias, Path.of(ServiceUnit.NAME));
+        assertEquals(Optional.empty(), unit.unitInPlaceOfAlias());
+
+        Files.delete(alias);
+        Files.writeString(alias, "[Service]\nExecStart=/usr/bin/pmxcfs\n");
+        assertEquals(Optional.of(alias), unit.unitInPlaceOfAlias());
+    }
+
+    @Test
     void shouldUseTheUnitOfThePackage() throws IOException {
         Path packaged = root.resolve("usr/lib/systemd/system/jpmxcfs.service");
         Files.createDirectories(packaged.getParent());
@@ -154,7 +167,7 @@ class ServiceUnitTest {
 
         // then
         Path packaged = Path.of("/usr/lib/systemd/system", name);
-        assertEquals(Optional.of(Installation.PACKAGE), unit.started());
+        assertEquals(Optional.of(root.resolve("usr/lib/systemd/system/" + name)), unit.file());
         assertEquals(packaged, Files.readSymbolicLink(wanted));
         assertEquals(name.equals(ServiceUnit.NAME), Files.readSymbolicLink(alias).equals(packaged));
         assertTrue(Files.exists(root.resolve("usr/local/lib/jpmxcfs/jpmxcfs.jar")));
@@ -163,17 +176,24 @@ class ServiceUnitTest {
 
         // and
         installCopyBesidePackage(name);
-        assertEquals(Optional.of(Installation.copyIn(root)), unit.started());
+        assertEquals(Optional.of(root.resolve("etc/systemd/system/" + name)), unit.file());
         assertEquals(written, Files.readSymbolicLink(wanted));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"jpmxcfs.service", "jpmxcfs.service.d/override.conf"})
+    @ValueSource(
+            strings = {
+                "etc/systemd/system/jpmxcfs.service",
+                "etc/systemd/system/jpmxcfs.service.d/override.conf",
+                "etc/systemd/system/pve-cluster.service.d/log.conf",
+                "run/systemd/system/jpmxcfs.service.d/override.conf",
+                "usr/lib/systemd/system/pveproxy.service.d/log.conf"
+            })
     void shouldKeepAnEditedFileAndTheCopyThatItStarts(String name) throws IOException {
         // given
         ServiceUnit unit = installCopyBesidePackage(ServiceUnit.NAME);
         Installation copy = Installation.copyIn(root);
-        Path file = root.resolve("etc/systemd/system").resolve(name);
+        Path file = root.resolve(name);
         String edited = "[Service]\nExecStart=\nExecStart=\"%s\" mount\n".formatted(copy.program());
         Files.createDirectories(file.getParent());
         Files.writeString(file, edited);
@@ -187,8 +207,7 @@ class ServiceUnitTest {
 
         // then
         assertEquals(edited, Files.readString(file));
-        assertEquals(Optional.of(file), unit.editedStart());
-        assertEquals(Optional.of(copy), unit.started());
+        assertEquals(name.endsWith(".service"), unit.edited().isPresent());
         assertTrue(Files.exists(copy.program()));
     }
 

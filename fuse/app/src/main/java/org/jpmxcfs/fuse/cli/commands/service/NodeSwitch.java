@@ -15,6 +15,8 @@ import org.jpmxcfs.fuse.cluster.switchover.DiskCheck;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.machine.systemd.AliasDropIns;
+import org.jpmxcfs.fuse.machine.systemd.AliasDropIns.Finding;
 import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.machine.systemd.RunningProgram;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
@@ -163,7 +165,7 @@ public final class NodeSwitch implements AutoCloseable {
                         new Handover(
                                 PMXCFS, JPMXCFS, new HaPause(systemctl, before), plan, rollback)),
                 List.of(),
-                List.of("jpmxcfs serves /etc/pve; to go back: jpmxcfs service uninstall"));
+                () -> List.of("jpmxcfs serves /etc/pve; to go back: jpmxcfs service uninstall"));
     }
 
     /**
@@ -173,28 +175,63 @@ public final class NodeSwitch implements AutoCloseable {
     private SwitchPlan withoutHandover(Server server, List<Step> plan, String options)
             throws IOException {
         Optional<RunningProgram> running = systemctl.programOf(ServiceUnit.NAME);
-        boolean runsOwn = steps.isRunningOwn();
-        String next = nextStep(server);
-        if (running.isPresent() && !runsOwn && service.startsOwn()) {
-            String version = running.get().version();
-            if (ProgramVersion.isOlder(ProgramVersion.current(), version)) {
-                next =
-                        "the newer version %s runs until the next restart, so first read \"Downgrade\" in the manual's upgrade.md"
-                                .formatted(version);
-            } else {
-                plan.add(steps.restartService(MountState.read()));
-                next = "it was restarted, and runs version " + ProgramVersion.current();
-                runsOwn = true;
-            }
+        Optional<RunningProgram> other = steps.isRunningOwn() ? Optional.empty() : running;
+        Optional<String> newer =
+                other.map(RunningProgram::version)
+                        .filter(version ->
+                                ProgramVersion.isOlder(ProgramVersion.current(), version));
+        if (other.isPresent() && newer.isEmpty()) {
+            plan.add(steps.restartService(MountState.read()));
         }
-        if (service.replacesCopy() && (runsOwn || server == Server.NONE)) {
+        if (service.replacesCopy()
+                && newer.isEmpty()
+                && (running.isPresent() || server == Server.NONE)) {
             plan.add(steps.deleteCopy());
         }
-        String installed =
-                "installed %s, which runs %s"
-                        .formatted(service.target(), (service.program() + " " + options).strip());
         return new SwitchPlan(
-                Optional.empty(), plan, List.of(installed, "it starts with the system; " + next));
+                Optional.empty(),
+                plan,
+                () -> {
+                    String next = nextStep(server);
+                    if (other.isPresent() && service.startsOwn()) {
+                        next =
+                                newer.map(NodeSwitch::downgradeAdvice)
+                                        .orElse(
+                                                "it was restarted, and runs version "
+                                                        + ProgramVersion.current());
+                    }
+                    String command = (service.started().program() + " " + options).strip();
+                    return List.of(
+                            "installed %s, which runs %s".formatted(service.target(), command),
+                            "it starts with the system; " + next);
+                });
+    }
+
+    private static String downgradeAdvice(String running) {
+        return "the newer version %s runs until the next restart, so first read \"Downgrade\" in the manual's upgrade.md"
+                .formatted(running);
+    }
+
+    /**
+     * Returns what the administrator's files for {@code pve-cluster.service} will do to the
+     * service, a sentence each. Refuses those with which it cannot start, unless it runs.
+     */
+    public List<String> checkFilesOfAlias(boolean isDryRun) throws IOException {
+        Optional<Path> whole = service.unitInPlaceOfAlias();
+        if (whole.isPresent()) {
+            throw new UserException(
+                    "%s is in the place of the link that gives jpmxcfs this name: move its changes into a drop-in ('systemctl edit pve-cluster'), and delete it"
+                            .formatted(whole.get()));
+        }
+        if (!isDryRun) {
+            systemctl.reload(); // the installation does so too, which brings in new drop-ins
+        }
+        List<Finding> findings = AliasDropIns.check(systemctl);
+        Optional<Finding> fatal = findings.stream().filter(Finding::preventsStart).findFirst();
+        if (fatal.isPresent() && server() != Server.SERVICE) {
+            throw new UserException(fatal.get().text() + ", and run this again");
+        }
+        return findings.stream().map(Finding::text).toList();
     }
 
     private boolean isDiverted() throws IOException {
@@ -336,7 +373,7 @@ public final class NodeSwitch implements AutoCloseable {
             }
             first.add(steps.disableService());
             first.addAll(last);
-            return new SwitchPlan(Optional.empty(), first, outcome);
+            return new SwitchPlan(Optional.empty(), first, () -> outcome);
         }
         MountState before = MountState.read();
         first.addAll(backToPmxcfs(before));
@@ -349,7 +386,7 @@ public final class NodeSwitch implements AutoCloseable {
                                 first,
                                 backToService())),
                 last,
-                outcome);
+                () -> outcome);
     }
 
     private List<Step> backToPmxcfs(MountState before) {

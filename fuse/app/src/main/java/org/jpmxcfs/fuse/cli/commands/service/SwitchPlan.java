@@ -15,9 +15,14 @@ import org.jpmxcfs.log.util.UserException;
  *
  * @param handover present if another daemon takes {@code /etc/pve} over
  * @param steps those outside the handover; they come last, and their failure does not reverse it
- * @param outcome the lines that report success
  */
-public record SwitchPlan(Optional<Handover> handover, List<Step> steps, List<String> outcome) {
+public record SwitchPlan(Optional<Handover> handover, List<Step> steps, Outcome outcome) {
+    /** Gives the lines that report success, once the steps are done. */
+    @FunctionalInterface
+    public interface Outcome {
+        List<String> lines() throws IOException;
+    }
+
     /** The work of a step. */
     @FunctionalInterface
     interface Action {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Step;
@@ -56,29 +55,30 @@ final class SwitchSteps {
                     if (!options.equals(service.options())) {
                         service.setOptions(options);
                     }
-                    write(service);
+                    service.write();
                 });
     }
 
-    private void write(ServiceUnit unit) throws IOException {
-        unit.write();
-        Optional<Path> edited = unit.editedStart();
-        if (edited.isPresent()) {
-            String note =
-                    "%s was edited, so it stays; it starts %s"
-                            .formatted(edited.get(), unit.program());
+    /** Enables a unit that was written, and says what the administrator's files make of it. */
+    private void enable(ServiceUnit unit, String name) throws IOException {
+        systemctl.enable(name);
+        unit.edited().ifPresent(file -> notices.accept(file + " was edited, so it stays"));
+        if (!unit.startsOwn()) {
             notices.accept(
-                    unit.startsOwn()
-                            ? note
-                            : "%s: to run this version, name %s in that file, and run this again"
-                                    .formatted(note, unit.own().program()));
+                    "%s starts %s: to run this version, name %s in the file that 'systemctl cat %1$s' shows, and run this again"
+                            .formatted(name, unit.started().program(), unit.own().program()));
         }
     }
 
+    /** A unit that starts another program may run the copy through a script. */
     Step deleteCopy() {
         return new Step(
                 "delete the copy of a clone or tarball, unless a unit still names it",
-                service::deleteUnusedCopy);
+                () -> {
+                    if (service.startsOwn()) {
+                        service.deleteUnusedCopy();
+                    }
+                });
     }
 
     /** Stored options mean that the way back starts the observer again. */
@@ -90,7 +90,7 @@ final class SwitchSteps {
         return new Step(
                 "enable %s, also under the name %s".formatted(ServiceUnit.NAME, ServiceUnit.ALIAS),
                 () -> {
-                    systemctl.enable(ServiceUnit.NAME);
+                    enable(service, ServiceUnit.NAME);
                     Files.deleteIfExists(observerRecord);
                     new BareDirectory(root).protect();
                 });
@@ -121,6 +121,9 @@ final class SwitchSteps {
         return new Step(
                 "restart jpmxcfs, which runs another installation, and check that it serves",
                 () -> {
+                    if (!service.startsOwn()) {
+                        return; // it would start the same program again
+                    }
                     notices.accept("restarting the service; /etc/pve stays mounted");
                     restart(ServiceUnit.NAME);
                     if (!isRunningOwn()) {
@@ -225,7 +228,7 @@ final class SwitchSteps {
     void delete(ServiceUnit unit) throws IOException {
         unit.delete();
         systemctl.reload();
-        unit.editedStart()
+        unit.edited()
                 .ifPresent(file -> notices.accept(file + " was edited, so it stays, disabled"));
     }
 
@@ -283,8 +286,8 @@ final class SwitchSteps {
         return new Step(
                 "start the observer, which continues the history",
                 () -> {
-                    write(observer);
-                    systemctl.enable(ServiceUnit.OBSERVER);
+                    observer.write();
+                    enable(observer, ServiceUnit.OBSERVER);
                     if (systemctl.isRunning()) {
                         restart(ServiceUnit.OBSERVER);
                     }
