@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # For fuse/bin/jpmxcfs in a checkout: installs what Debian lacks, builds when the sources are newer than the
-# build, makes packages, runs the tests. Uses self, root, app, die and find_java (java_home, java_version) of its caller.
+# build, and makes packages. Uses self, here, root, app, die and find_java (java_home, java_version) of its caller.
 # shellcheck disable=SC2154
 
 # --- progress -----------------------------------------------------------------------------------
@@ -92,31 +92,6 @@ has_library() {
     [[ $(PATH=$PATH:/sbin:/usr/sbin ldconfig -p 2>/dev/null) == *"$1"* ]]
 }
 
-# Whether `test` with these arguments runs the tests of one of the modules $1, as MODULE|MODULE: -pl chooses some, -am
-# adds those that they need, -amd those that need them.
-runs_tests_of() {
-    local word last='' chosen='' adds='' modules=$1
-    shift
-    for word in "$@"; do
-        case $word in
-            -am | --also-make) adds=bench ;;
-            -amd | --also-make-dependents) adds='log|materializer|transport|fuse' ;;
-            -pl=* | --projects=*) chosen+=,${word#*=} ;;
-            *) [[ $last != -pl && $last != --projects ]] || chosen+=,$word ;;
-        esac
-        last=$word
-    done
-    # With '!' it names those that are left out.
-    [[ -n $chosen && $chosen != *!* ]] || return 0
-    chosen=${chosen//org.jpmxcfs:/:}
-    chosen=${chosen//:jpmxcfs-/},
-    # Any other name is that of a module below fuse.
-    [[ $chosen =~ ^(,(log|materializer|transport|bench))*,$ ]] || chosen+=fuse,
-    # The tests of fuse need all that those of other modules do.
-    [[ -z $adds || ! $chosen =~ ,($adds), ]] || chosen+=fuse,
-    [[ $chosen =~ ,($modules), ]]
-}
-
 # Installs what the machine lacks for the command in $2 and on. $1 is the program of Java that it needs: java, or javac
 # together with Maven.
 install_missing() {
@@ -131,64 +106,6 @@ install_missing() {
         command -v git >/dev/null || missing+=('to name the version|git')
     fi
     ((${#missing[@]} == 0)) || install_packages "${missing[@]}"
-}
-
-# Installs the tools that tests use, if it can. A test is skipped if its tool is missing.
-install_for_tests() {
-    local missing=()
-    can_install || return 0
-    find_missing_for_tests "$@"
-    # A subshell, since a failure ends it: root may have no network.
-    ((${#missing[@]} == 0)) || (install_packages "${missing[@]}") || say "going on without these packages"
-}
-
-# Adds to `missing` what the tests need that these arguments choose.
-find_missing_for_tests() {
-    if runs_tests_of 'materializer|fuse' "$@"; then
-        command -v sqlite3 >/dev/null || missing+=('tests read the database with it|sqlite3')
-    fi
-    if runs_tests_of 'transport|fuse' "$@"; then
-        has_library libqb.so.100 || missing+=('tests of the IPC service|libqb100')
-        has_library librrd.so.8 || missing+=('tests of the archive of samples|librrd8t64|librrd8')
-        command -v rrdtool >/dev/null || missing+=('tests of the archive of samples|rrdtool')
-        command -v rrdcached >/dev/null || missing+=('tests of the archive of samples|rrdcached')
-        command -v openssl >/dev/null || missing+=('tests of certificates|openssl')
-    fi
-    if runs_tests_of 'fuse|bench' "$@"; then
-        has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
-        command -v git >/dev/null || missing+=('tests of the history as git|git')
-        command -v python3 >/dev/null || missing+=('tests of the mount|python3')
-        # Bash has a kill of its own, other programs do not.
-        type -P kill >/dev/null || missing+=('tests that stop a process|procps')
-        command -v mkfs.ext4 >/dev/null || missing+=('tests of full disks|e2fsprogs')
-        command -v mkfs.btrfs >/dev/null || missing+=('tests of full disks|btrfs-progs')
-        command -v mkfs.xfs >/dev/null || missing+=('tests of power cuts|xfsprogs')
-    fi
-    if runs_tests_of fuse "$@"; then
-        command -v fusermount >/dev/null || missing+=('tests without root|fuse3')
-        command -v strace >/dev/null || missing+=('tests of failing disks|strace')
-        command -v cc >/dev/null || missing+=('tests of crashes|gcc')
-        [[ -e /usr/include/stdio.h ]] || missing+=('tests of crashes|libc6-dev')
-        command -v curl >/dev/null || missing+=('tests of the interface for programs|curl')
-        [[ -e /etc/services ]] || missing+=('tests of firewall rules|netbase')
-        [[ $tests == short || -s /etc/machine-id ]] || missing+=('tests of backups need /etc/machine-id|systemd')
-        perl -MJSON::PP -MTime::HiRes -e 1 2>/dev/null || missing+=('tests of the History tab|perl')
-        command -v patch >/dev/null || missing+=('tests of differences|patch')
-        command -v killall >/dev/null || missing+=('tests that stop a process by its name|psmisc')
-        command -v nsenter >/dev/null || missing+=('tests of a cluster|util-linux')
-        command -v ip >/dev/null || missing+=('tests of a cluster|iproute2')
-        command -v nft >/dev/null || missing+=('tests of a cluster|nftables')
-        [[ $tests == short || " $* " == *' -DskipITs '* ]] || find_missing_for_whole_suite
-    fi
-}
-
-find_missing_for_whole_suite() {
-    command -v systemd-analyze >/dev/null || missing+=('tests of the service|systemd')
-    command -v systemd-nspawn >/dev/null || missing+=('tests of the package|systemd-container')
-    command -v debootstrap >/dev/null || missing+=('tests of the package|debootstrap')
-    type -P corosync >/dev/null || missing+=('tests of the Corosync engine|corosync')
-    command -v chromium >/dev/null || missing+=('tests of the page|chromium')
-    command -v chromedriver >/dev/null || missing+=('tests of the page|chromium-driver')
 }
 
 # --- the build ----------------------------------------------------------------------------------
@@ -296,6 +213,8 @@ run_in_checkout() {
     if [[ " ${*:2} " =~ \ (-h|--help)\  ]]; then
         sed -n "/^\\$ jpmxcfs $1 --help\$/,/^-> 0\$/{//!p}" "$root/fuse/app/src/test/resources/golden/help.txt"
     elif [[ $1 == test ]]; then
+        # shellcheck source=fuse/bin/run-tests.sh
+        source "$here/run-tests.sh"
         choose_tests "${@:2}"
         prepare test
         install_for_tests "${for_maven[@]}"
@@ -337,108 +256,4 @@ make_packages() {
     fi
     printf '%s\n' "${made[@]}"
     [[ ${made[0]} != *.deb ]] || say "as root, this installs it: apt install $(printf %q "${made[0]}")"
-}
-
-# --- the tests ----------------------------------------------------------------------------------
-
-# Reads the arguments of `test`, and sets for_maven to those that Maven gets. Sets tests to "short" if the tools of the
-# quick tier are enough, else to "whole".
-choose_tests() {
-    local word last='' modules unit=none integration=none
-    tests=short
-    # To Maven, fuse is only the parent of these.
-    modules=$(IFS=, && set -- fuse/{app,base,cluster,daemon,history,mount,proxmox,system-tests} && echo "$*")
-    for_maven=()
-    for word in "$@"; do
-        if [[ $last =~ ^(-pl|--projects)$ || $word =~ ^(-pl|--projects)= ]]; then
-            word=$(sed -E "s#(^|[=,])(fuse|(org.jpmxcfs)?:jpmxcfs-fuse)(,|\$)#\1$modules\4#" <<<"$word")
-        fi
-        last=$word
-        case $word in
-            --all) tests=whole for_maven+=(-Pall) ;;
-            -Pall | -Plong) tests=whole for_maven+=("$word") ;;
-            -Dit.test=*) tests=whole integration=${word#*=} ;;
-            -Dtest=*) unit=${word#*=} ;;
-            *) for_maven+=("$word") ;;
-        esac
-    done
-    # Only the named tests run, in whichever module they are.
-    [[ $unit == none && $integration == none ]] ||
-        for_maven+=(-Dtest="$unit" -Dit.test="$integration" -D{surefire,failsafe}.failIfNoSpecifiedTests=false)
-}
-
-# Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it, and it
-# does not run again.
-run_tests() {
-    local log=$root/target/test.log status=0 seed=1 # the default of the class TestSeed
-    [[ ! " $* " =~ \ -Dseed=([^ ]*) ]] || seed=${BASH_REMATCH[1]}
-    mkdir -p "$root/target" && : >"$log"
-    [[ $tests == whole || $* == *-Dtest=* ]] || say "this is the quick tier; 'fuse/bin/jpmxcfs test --all' runs more"
-    say "running the tests with Maven, Java $java_version and -Dseed=$seed; the whole output goes to $log"
-    run_maven verify --fail-at-end -Dmaven.test.failure.ignore=true "$@" | show_tests "$log" || status=$?
-    give_to_owner
-    if [[ $status == 0 && $* == *-Dtest=* ]] && ! grep -q '\] Running ' "$log"; then
-        die "no test has that name: give a class, or CLASS#METHOD, as -Dtest=NAME; if it ends with IT, as -Dit.test=NAME" 2
-    fi
-    summarize_tests "$log" "$status" "$seed"
-}
-
-# Prints Surefire's lines as they come, where Maven is, and the stacks of the threads of a test that hangs.
-show_tests() {
-    local line is_stack=
-    while IFS= read -r line; do
-        printf '%s\n' "$line" >>"$1"
-        case $line in
-            \"*RUNNABLE | \"*WAITING | \"*BLOCKED) is_stack=true ;;
-            $'\tat '*) ;;
-            *) is_stack= ;;
-        esac
-        case $line in
-            *'Building jpmxcfs'* | *'Tests run:'* | '[ERROR]'* | *BENCH*) printf '%s\n' "$line" ;;
-            *) [[ -z $is_stack ]] || printf '%s\n' "$line" ;;
-        esac
-    done
-}
-
-# Prints each reason for a skip in the log $1, with the classes that it concerns. SkipReporter writes these lines.
-list_skipped() {
-    sed -nE 's/.*\[SKIPPED\] ([^:]+): (.*)/\2\t\1/p' "$1" | LC_ALL=C sort -u | awk -F '\t' '
-        $1 != reason { reason = $1; printf "%s  %s: %s", (NR > 1 ? "\n" : ""), reason, $2; next }
-        { printf ", %s", $2 }
-        END { if (NR > 0) print "" }'
-}
-
-# Prints the twenty classes in the log $1 that took longest, with their seconds.
-list_slowest() {
-    sed -nE 's/.*Tests run: .* Time elapsed: ([0-9]+)[0-9.]* s .*-- in .*\.([^.]+)$/\1 \2/p' "$1" |
-        awk '$1 > 0 { sum[$2] += $1 } END { for (name in sum) printf "%6d s  %s\n", sum[name], name }' |
-        sort -k 1,1nr -k 3 | sed -n 1,20p
-}
-
-# Says how it ended; fails where a test failed, or where Maven did with the status $2. $3 is the seed.
-summarize_tests() {
-    local line slowest skipped run=0 failed=0 names=() modules=
-    while IFS= read -r line; do
-        if [[ $line =~ Tests\ run:\ ([0-9]+),\ Failures:\ ([0-9]+),\ Errors:\ ([0-9]+),\ Skipped:\ ([0-9]+)$ ]]; then
-            run=$((run + BASH_REMATCH[1] - BASH_REMATCH[4]))
-            failed=$((failed + BASH_REMATCH[2] + BASH_REMATCH[3]))
-        elif [[ $line =~ ^\[ERROR\]\ +([A-Za-z]+(Test|IT)[.:>$].*) ]]; then
-            names+=("${BASH_REMATCH[1]:0:400}")
-        elif [[ $line =~ ^\[INFO\]\ (jpmxcfs.*[a-z])\ \.+\ SKIPPED ]]; then
-            modules+=", ${BASH_REMATCH[1]}"
-        fi
-    done <"$1"
-    slowest=$(list_slowest "$1")
-    [[ -z $slowest ]] || say "these classes took longest, beside other tests:"$'\n'"$slowest"
-    skipped=$(list_skipped "$1")
-    [[ -z $skipped ]] || say "skipped some or all tests of these classes:"$'\n'"$skipped"
-    [[ -z $modules ]] || say "skipped these modules, since an earlier one failed: ${modules:2}"
-    if ((failed == 0 && $2 == 0)); then
-        say "$run tests passed in $SECONDS s${skipped:+; others were skipped, see above}"
-        return 0
-    fi
-    say "FAILED after $SECONDS s: $failed of $run tests, with -Dseed=$3; the whole output is in $1"
-    ((${#names[@]} == 0)) || printf '  %s\n' "${names[@]}" | sort -u >&2
-    (($2 == 0)) || say "Maven itself failed with status $2: the first lines that begin with [ERROR] say why"
-    return 1
 }

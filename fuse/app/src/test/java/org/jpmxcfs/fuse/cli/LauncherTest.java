@@ -811,20 +811,11 @@ class LauncherTest {
     }
 
     @Test
-    void shouldInstallForTestsOnlyWhatTheChosenModulesNeed() throws Exception {
-        assertEquals("", missingForTests("-pl log"));
-        assertEquals("", missingForTests("-pl=log -am"));
-        assertEquals("", missingForTests("-pl :jpmxcfs-log"));
-        assertEquals("", missingForTests("--projects org.jpmxcfs:jpmxcfs-log"));
-        assertEquals("sqlite3", missingForTests("--projects=log,:jpmxcfs-materializer"));
-        assertTrue(missingForTests("-pl transport").startsWith("libqb100 librrd8 "));
-        assertTrue(missingForTests("-pl fuse/history").contains("git"));
-        assertTrue(missingForTests("-pl :jpmxcfs-system-tests").contains("chromium"));
-        assertFalse(missingForTests("-pl bench").contains("chromium"));
-        assertTrue(missingForTests("-pl bench -am").contains("chromium"));
-        assertTrue(missingForTests("-pl log -amd").contains("chromium"));
-        assertTrue(missingForTests("-pl !log").contains("chromium"));
-        assertTrue(missingForTests("").contains("chromium"));
+    void shouldInstallForTestsOnlyWhatTheirTierNeeds() throws Exception {
+        assertTrue(missingForTests("").contains("git"));
+        assertFalse(missingForTests("").contains("chromium"));
+        assertFalse(missingForTests("--all -DskipITs").contains("chromium"));
+        assertTrue(missingForTests("--all").contains("chromium"));
     }
 
     @Test
@@ -888,16 +879,18 @@ class LauncherTest {
     /** The packages that a machine without any would get. */
     private static String missingForTests(String arguments) throws Exception {
         return bash(
-                "missing=() tests=whole; command() { false; }; type() { false; };"
-                        + " has_library() { false; }; find_missing_for_tests "
-                        + arguments
-                        + "; echo \"${missing[@]##*|}\"");
+                "missing=(); command() { false; }; choose_tests %s; find_missing_for_tests %1$s;"
+                                .formatted(arguments)
+                        + " echo \"${missing[@]##*|}\"");
     }
 
     /** What a script says that has the functions of a checkout. */
     private static String bash(String script) throws Exception {
         Process shell =
-                new ProcessBuilder("bash", "-c", "source ../bin/prepare.sh; " + script)
+                new ProcessBuilder(
+                                "bash",
+                                "-c",
+                                "source ../bin/prepare.sh; source ../bin/run-tests.sh; " + script)
                         .redirectErrorStream(true)
                         .start();
         return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
