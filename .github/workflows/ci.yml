@@ -201,6 +201,8 @@ jobs:
           fetch-depth: 30 # the changelog of the packages
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/release /tmp/release # without a cache, which other jobs could have written
+        env:
+          APT_SIGNING_KEY: ${{ secrets.APT_SIGNING_KEY }} # optional
       # The release exists already if its tag was made on GitHub's page, or if this job runs again.
       - run: |
           if gh release view "$GITHUB_REF_NAME" >/dev/null; then

@@ -108,6 +108,19 @@ install_missing() {
     ((${#missing[@]} == 0)) || install_packages "${missing[@]}"
 }
 
+# Installs what a repository needs that the key $1 signs. Without a key, the packages are also of use without one.
+install_for_repository() {
+    local missing=()
+    command -v apt-ftparchive >/dev/null || missing+=('to write the apt repository|apt-utils')
+    if [[ -n $1 ]]; then
+        command -v gpg >/dev/null || missing+=('to sign|gpg')
+        command -v gpg-agent >/dev/null || missing+=('to sign|gpg-agent')
+        ((${#missing[@]} == 0)) || install_packages "${missing[@]}"
+    elif ((${#missing[@]} > 0)) && can_install; then
+        (install_packages "${missing[@]}") || true # root may have no network
+    fi
+}
+
 # --- the build ----------------------------------------------------------------------------------
 
 # Prints a digest over the content of all that the application is made of. Dates say nothing: a copy of a checkout has
@@ -224,14 +237,30 @@ run_in_checkout() {
     fi
 }
 
-# Writes the Debian packages and a tarball into the directory $1, and prints their paths.
+# Writes the Debian packages, their repository and a tarball into a directory, and prints their paths.
 make_packages() {
-    local directory=${1:-.} version architecture made
-    [[ $directory != -V && $directory != --version ]] || exec "$self" --version
-    [[ $directory != -* ]] || die "unknown option '$directory'; see 'jpmxcfs package --help'" 2
-    (($# <= 1)) || die "unknown argument '$2'; see 'jpmxcfs package --help'" 2
+    local directory='' key='' version architecture made index
+    while (($# > 0)); do
+        case $1 in
+            -V | --version) exec "$self" --version ;;
+            --sign=?*) key=${1#*=} ;;
+            --sign | --sign=)
+                [[ $1 == --sign && -n ${2:-} ]] || die "--sign needs a key; see 'jpmxcfs package --help'" 2
+                key=$2
+                shift
+                ;;
+            -*) die "unknown option '$1'; see 'jpmxcfs package --help'" 2 ;;
+            *)
+                [[ -z $directory ]] || die "unknown argument '$1'; see 'jpmxcfs package --help'" 2
+                directory=$1
+                ;;
+        esac
+        shift
+    done
+    directory=${directory:-.}
     mkdir -p -- "$directory" 2>/dev/null && [[ -w $directory ]] || die "$directory cannot be written: give another directory"
     directory=$(cd -- "$directory" && pwd)
+    install_for_repository "$key"
     prepare package
     # The build may be of an older commit with the same sources.
     if [[ -w $app/version ]]; then
@@ -249,6 +278,12 @@ make_packages() {
         JAVA_HOME=$java_home "$root/fuse/src/deb/make" "$app" "${made[0]}"
         made+=("$directory/jpmxcfs-proxmox-ui_${version}_all.deb")
         "$root/fuse/src/proxmox-ui/make" "$version" "${made[2]}"
+        if command -v apt-ftparchive >/dev/null; then
+            index=$("$root/fuse/src/deb/repository" "$directory" "$key")
+            mapfile -t -O 3 made <<<"$index"
+        else
+            say "no apt repository is written: for that, install apt-utils"
+        fi
     fi
     if ((EUID == 0)); then
         chown --reference="$directory" -- "${made[@]}"

@@ -143,7 +143,7 @@ public final class Main implements CommandHost.Program {
             name = "package",
             description = {
                 "Build Debian packages and a tarball (in a checkout of the sources only).",
-                "The second package adds a History tab to the Proxmox GUI.",
+                "The second package adds a History tab to the Proxmox GUI. The directory is also a flat apt repository.",
                 "As root it first installs what the build needs."
             },
             footer = {"  fuse/bin/jpmxcfs package /tmp", "  apt install /tmp/jpmxcfs_*.deb"})
@@ -153,7 +153,12 @@ public final class Main implements CommandHost.Program {
                             arity = "0..1",
                             description =
                                     "Where the files are written (default: the current directory).")
-                    Path directory)
+                    Path directory,
+            @Option(
+                            names = "--sign",
+                            paramLabel = "KEY",
+                            description = "Sign the repository with this secret key of gpg.")
+                    String key)
             throws UserException {
         throw withoutSources("package");
     }

@@ -57,6 +57,7 @@ class PackageIT {
         // given: the build that runs this test has made the application
         Prerequisites.require(
                 Files.exists(Daemon.BUILT.resolve("sbom.cdx.json")), "Maven to be online");
+        Prerequisites.requireProgram("apt-ftparchive", "apt-utils");
         Daemon.installLauncher(); // so that no other test changes permissions while tar reads
         String path = pathWithout("mvn");
         Path built = Daemon.BUILT.resolve("built");
@@ -76,7 +77,11 @@ class PackageIT {
 
         // then
         List<String> files = made.requireSuccess().out().lines().toList();
-        assertEquals(3, files.size(), made::toString);
+        assertEquals(5, files.size(), made::toString);
+        String index = Files.readString(Path.of(files.get(3)));
+        for (String file : List.of(files.get(0), files.get(2))) {
+            assertTrue(index.contains("Filename: ./" + Path.of(file).getFileName() + "\n"), index);
+        }
         assertEquals(
                 "jpmxcfs-proxmox-ui\n",
                 CommandRun.of("dpkg-deb", "--field", files.get(2), "Package").out());

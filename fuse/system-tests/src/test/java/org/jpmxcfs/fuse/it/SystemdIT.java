@@ -8,17 +8,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jpmxcfs.fuse.testing.Checkout;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The life of the package on a system that systemd has booted: install, start, a crash, an upgrade
- * under a reading client, a refused start, remove, reinstall and purge. One boot for all of it.
+ * The life of the package on a system that systemd has booted: install from a signed repository,
+ * start, a crash, an upgrade under a reading client, a refused start, remove, reinstall and purge.
+ * One boot for all of it.
  */
 @Timeout(3_600)
 class SystemdIT {
@@ -65,6 +68,27 @@ class SystemdIT {
             print "$holder\\n";
             """;
 
+    /** The only repository of the system, which has no network. */
+    private static final String ADD_REPOSITORY =
+            "echo 'deb [signed-by=/shared/apt/jpmxcfs.asc] file:/shared/apt ./' >/etc/apt/sources.list";
+
+    /** The home of gpg needs a short path, for the socket of its agent. */
+    private static final String PUBLISH =
+            """
+            cd "$1"
+            export GNUPGHOME=$(mktemp -d -p /tmp)
+            trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
+            if [[ -d apt ]]; then
+                gpg --batch --import ../secret-key
+            else
+                mkdir -m 755 apt
+                gpg --batch --passphrase '' --quick-generate-key tester ed25519 sign never
+                gpg --export-secret-keys >../secret-key
+            fi
+            ln "$2" "apt/jpmxcfs_$(dpkg-deb --field "$2" Version).deb"
+            "$0" apt tester
+            """;
+
     private Path shared;
     @AutoClose private BootedSystem system;
 
@@ -75,6 +99,8 @@ class SystemdIT {
         Files.writeString(shared.resolve("reader"), READER);
         Files.writeString(shared.resolve("locker"), LOCKER);
         NewerPackage.ofAnotherBuild(shared);
+        Prerequisites.requireProgram("apt-ftparchive", "apt-utils");
+        Prerequisites.requireProgram("gpg-agent", "gpg-agent");
         system = BootedSystem.boot(shared, root.resolve("boot.log"));
     }
 
@@ -95,7 +121,9 @@ class SystemdIT {
 
     private void installAndStart() {
         // The package alone starts nothing.
-        install("jpmxcfs.deb");
+        system.sh(ADD_REPOSITORY);
+        publish("jpmxcfs.deb");
+        install();
         assertEquals("inactive", state());
 
         run("jpmxcfs", "service", "install", "--yes", "--with=--metrics=9100 --audit=syslog")
@@ -194,10 +222,11 @@ class SystemdIT {
     private void upgradeUnderAReader() throws Exception {
         Path gap = shared.resolveSibling("gap");
         String before = mainProcess();
+        publish("newer.deb");
         Process reader =
                 system.start(
                         gap, "sh", "-c", "mkfifo /run/still; exec bash /shared/reader /run/still");
-        install("newer.deb");
+        run("apt-get", "upgrade", "-y").requireSuccess();
         // Without these classes the reader would wait for twice as long.
         String archived = run("cat", "/var/cache/jpmxcfs/classes-17-netty.jsa.key").out();
         assertTrue(archived.startsWith(NewerPackage.VERSION), archived);
@@ -217,7 +246,7 @@ class SystemdIT {
         String after = mainProcess();
         write("/usr/sbin/policy-rc.d", "#!/bin/sh\\nexit 101");
         run("chmod", "+x", "/usr/sbin/policy-rc.d").requireSuccess();
-        install("newer.deb");
+        install();
         assertEquals(after, mainProcess());
         run("rm", "/usr/sbin/policy-rc.d").requireSuccess();
     }
@@ -304,7 +333,7 @@ class SystemdIT {
         assertTrue(run("mountpoint", "-q", "/etc/pve").status() != 0);
         assertTrue(run("test", "-L", "/etc/systemd/system/pve-cluster.service").status() != 0);
 
-        install("newer.deb");
+        install();
         Until.holds("enabled and started again", this::isServing);
         assertEquals("enabled\n", run("systemctl", "is-enabled", UNIT).out());
         assertEquals("agreed\n", run("cat", "/etc/pve/probe").out());
@@ -323,7 +352,7 @@ class SystemdIT {
         assertTrue(run("test", "-e", "/etc/default/jpmxcfs").status() != 0);
 
         // Whoever says so has the history deleted, but never the configuration.
-        install("newer.deb");
+        install();
         String answer = "echo jpmxcfs jpmxcfs/delete-data boolean true | debconf-set-selections";
         run("sh", "-c", answer).requireSuccess();
         run("apt-get", "purge", "-y", "jpmxcfs").requireSuccess();
@@ -335,8 +364,15 @@ class SystemdIT {
         return run("journalctl", "-u", unit, "-o", "cat", "-q").out();
     }
 
-    private void install(String name) {
-        run("apt-get", "install", "-y", "--reinstall", "--no-install-recommends", "/shared/" + name)
+    /** Adds a shared package to the signed repository, and lets apt read that. */
+    private void publish(String name) {
+        String script = Checkout.FUSE.resolve("src/deb/repository").toString();
+        CommandRun.of("bash", "-ec", PUBLISH, script, shared.toString(), name).requireSuccess();
+        system.sh("apt-get update --error-on=any");
+    }
+
+    private void install() {
+        run("apt-get", "install", "-y", "--reinstall", "--no-install-recommends", "jpmxcfs")
                 .requireSuccess();
     }
 
