@@ -173,14 +173,14 @@ public final class BootedSystem implements AutoCloseable {
     }
 
     /**
-     * Provides the archive of a single node before the package is installed. The package would make
-     * it too late for most starts, which need twice the processor time without it.
+     * Provides the archives of a single node, its history process and its commands before the
+     * package is installed. The package would make them again, and too late for most starts.
      */
     private void putClassArchives() throws IOException {
         Path archives = INSTALLED.resolve(CLASS_ARCHIVES);
         if (Files.isDirectory(archives)) {
             Path there = Files.createDirectories(root.resolve(CLASS_ARCHIVES));
-            String copy = "cp --archive \"$0\"/classes-??.jsa* \"$1\" || true";
+            String copy = "cp --archive \"$0\"/classes-??{,-history,-undo}.jsa* \"$1\" || true";
             CommandRun.of("bash", "-c", copy, archives + "", there + "");
         }
     }
