@@ -52,8 +52,10 @@ class NewestJavaIT {
                         "history",
                         daemon.mount("file").toString());
         String content = Files.readString(daemon.mount("file"));
-        WakeUps.awaitAtMost(
-                IdleIT.WAKE_UPS_MAX, List.of(daemon.process(), daemon.historyProcess()));
+        if (version > Runtime.version().feature()) { // otherwise IdleIT has checked this Java
+            WakeUps.awaitAtMost(
+                    IdleIT.WAKE_UPS_MAX, List.of(daemon.process(), daemon.historyProcess()));
+        }
         int status = daemon.terminate();
 
         // then
