@@ -81,9 +81,11 @@ public final class AliasDropIns {
         boolean startsJpmxcfs =
                 changed.started().filter(one -> one.program().endsWith("bin/jpmxcfs")).isPresent();
         if (!startsJpmxcfs || !changed.property("Type").equals(plain.property("Type"))) {
-            String text =
-                    "%s sets ExecStart or Type for pmxcfs, but applies to jpmxcfs too, which would not start: remove those lines";
-            return List.of(new Finding(text.formatted(dropIn), true));
+            return List.of(
+                    new Finding(
+                            "%s sets ExecStart or Type for pmxcfs, but applies to jpmxcfs too, which would not start: remove those lines"
+                                    .formatted(dropIn),
+                            true));
         }
         List<Finding> findings = new ArrayList<>();
         for (Command command : changed.commands()) {

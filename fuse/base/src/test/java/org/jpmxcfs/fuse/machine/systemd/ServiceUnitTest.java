@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ class ServiceUnitTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "UTF-16LE"})
-    void shouldNeitherReadNorReplaceSettingsInUtf16(String charset) throws IOException {
+    void shouldNeitherReadNorReplaceSettingsInUtf16(Charset charset) throws IOException {
         ServiceUnit unit = new ServiceUnit(root, ServiceUnit.NAME);
         byte[] saved = "JPMXCFS_OPTIONS=--web\r\n".getBytes(charset);
         Files.createDirectories(unit.defaults().getParent());
