@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.observer.HashRelay;
-import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.cluster.ordering.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DatabaseImport;
 import org.jpmxcfs.fuse.data.LossNote;

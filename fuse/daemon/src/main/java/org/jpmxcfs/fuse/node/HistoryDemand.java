@@ -9,7 +9,7 @@ import java.time.LocalTime;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.cluster.ordering.ReportStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.jpmxcfs.fuse.author.Processes;
-import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.cluster.ordering.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.OtherNodes;

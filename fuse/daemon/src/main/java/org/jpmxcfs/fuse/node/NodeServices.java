@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.author.Processes;
-import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.cluster.ordering.ReportStore;
 import org.jpmxcfs.fuse.control.ControlServer;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.LinkRequests;

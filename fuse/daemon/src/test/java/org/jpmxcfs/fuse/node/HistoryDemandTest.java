@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Optional;
-import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.cluster.ordering.ReportStore;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.junit.jupiter.api.Test;

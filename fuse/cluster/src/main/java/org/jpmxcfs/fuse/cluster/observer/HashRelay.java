@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.audit.AuditTrail;
-import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.cluster.ordering.ReportStore;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.slf4j.Logger;

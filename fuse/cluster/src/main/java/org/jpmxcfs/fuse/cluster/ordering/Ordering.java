@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.audit.AuditTrail;
-import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Mutation;

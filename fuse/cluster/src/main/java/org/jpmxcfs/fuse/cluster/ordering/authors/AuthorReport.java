@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jpmxcfs.fuse.cluster.ordering.ReportStore;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.AuthorCodec;
@@ -23,7 +24,7 @@ import org.jpmxcfs.transport.broadcast.StatusEntries;
  */
 public record AuthorReport(boolean isRunning, long version, List<Claim> claims) {
     /** Its key among the status entries. */
-    public static final String KEY = StatusEntries.OWN_PREFIX + "authors";
+    public static final String KEY = ReportStore.AUTHORS_KEY;
 
     private static final byte FORMAT = 1;
     private static final byte SAME_AUTHOR = 0;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jpmxcfs.fuse.cluster.ordering.ReportStore;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportingNodes.Node;
 import org.jpmxcfs.fuse.status.AuthorStatus.State;
 import org.jpmxcfs.fuse.testing.Until;

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.cluster.ordering.authors;
+package org.jpmxcfs.fuse.cluster.ordering;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -14,6 +14,9 @@ import org.jpmxcfs.transport.ipc.qb.StatusClient;
 
 /** Where the reports of all nodes are: in the status entries of the cluster. One thread. */
 public interface ReportStore {
+    /** The key of the report that names the users of a node's changes. */
+    String AUTHORS_KEY = StatusEntries.OWN_PREFIX + "authors";
+
     /** The keys that the package of the History tab sets; see its {@code Daemon.pm}. */
     String PERIODS_KEY = "kv/jpmxcfs-periods";
 
@@ -116,7 +119,7 @@ public interface ReportStore {
 
         /** Removes all that an observer has announced, so that no node misses it. */
         public void withdrawAll() throws IOException {
-            remove(List.of(PERIODS_KEY, HISTORY_KEY, AuthorReport.KEY, AuditTrail.OBSERVER_KEY));
+            remove(List.of(PERIODS_KEY, HISTORY_KEY, AUTHORS_KEY, AuditTrail.OBSERVER_KEY));
         }
 
         private void remove(List<String> keys) throws IOException {
