@@ -26,7 +26,6 @@ import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.NodeState.Configured;
 import org.jpmxcfs.fuse.status.CorosyncStatus;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
