@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.cluster.ordering.TreeState;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.mount.libfuse2.FuseMount;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
@@ -198,7 +199,9 @@ class WaitingChangesIT {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            return apply(mutation);
+            synchronized (WaitingChangesIT.this) {
+                return apply(TreeState.decide(tree, mutation));
+            }
         }
 
         @Override

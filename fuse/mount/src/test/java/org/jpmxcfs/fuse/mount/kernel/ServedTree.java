@@ -30,6 +30,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Changes;
 import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.FakeStore;
@@ -40,6 +41,7 @@ import org.jpmxcfs.materializer.tree.TreeListeners;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.Sequencer.ChangeWatch;
 
 /**
  * A tree in memory that is mounted, and is changed also by others than the mount's clients. The
@@ -369,10 +371,20 @@ final class ServedTree implements AutoCloseable {
             return outcome;
         }
 
-        private synchronized Outcome order(Mutation mutation) {
+        /** Each engine gives an append its offset. */
+        private Mutation withOffset(Mutation request) {
+            if (!(request instanceof Mutation.Write write) || !write.isAppend()) {
+                return request;
+            }
+            Attributes file = tree.find(write.at());
+            return file == null ? write : new Mutation.Write(write.at(), file.size(), write.data());
+        }
+
+        private synchronized Outcome order(Mutation request) {
             if (!isQuorate) {
                 return Outcome.refused(Refusal.NO_QUORUM);
             }
+            Mutation mutation = withOffset(request);
             long index = tree.appliedIndex() + 1;
             if (index % CHANGES_HELD == 0) {
                 Changes changes = tree.drainChanges();
