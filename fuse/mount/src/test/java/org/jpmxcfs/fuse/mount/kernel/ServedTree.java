@@ -41,7 +41,6 @@ import org.jpmxcfs.materializer.tree.TreeListeners;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.Sequencer;
-import org.jpmxcfs.transport.Sequencer.ChangeWatch;
 
 /**
  * A tree in memory that is mounted, and is changed also by others than the mount's clients. The
