@@ -59,8 +59,6 @@ public final class ArchivedEntries implements EntrySource {
      * @param onDamage runs when a record cannot be read
      */
     public record Fallback(List<WholeTree> trees, Optional<Timeline> journal, Runnable onDamage) {
-        private static final Fallback NONE = new Fallback(List.of(), Optional.empty(), () -> {});
-
         private long journalBaseIndex() {
             return journal.map(Timeline::journalBaseIndex).orElse(0L);
         }
