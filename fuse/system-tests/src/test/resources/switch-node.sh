@@ -50,11 +50,16 @@ daemon=$(findmnt --noheadings --output SOURCE --mountpoint /etc/pve) unit=pve-cl
 echo "$daemon $(systemctl is-active pve-ha-lrm) $(systemctl is-enabled $unit) $name"
 EOF
 
-# Kills its caller after as many calls that change something as /run/calls-left says.
+# Kills its caller after the call with the arguments $KILL_AFTER. Without that variable, it does so after as many calls
+# that change something as /run/calls-left says.
 cat >/opt/killing/systemctl <<'EOF'
 #!/bin/sh
 /usr/bin/systemctl "$@"
 status=$?
+if [ -n "${KILL_AFTER:-}" ]; then
+    [ "$*" != "$KILL_AFTER" ] || kill -KILL $PPID
+    exit $status
+fi
 case $1 in
     stop | start | restart | enable | disable | daemon-reload)
         left=$(($(cat /run/calls-left) - 1))

@@ -79,7 +79,7 @@ class NodeSwitchIT {
                 """
                 echo 'JPMXCFS_OBSERVE_OPTIONS=--history=90d' >>/etc/default/jpmxcfs
                 systemctl enable jpmxcfs-observe
-                echo 3 >/run/calls-left
+                export KILL_AFTER='disable jpmxcfs-observe.service'
                 ! PATH=/opt/killing:$PATH jpmxcfs service install --yes
                 ! systemctl is-enabled jpmxcfs-observe && ! systemctl is-enabled jpmxcfs
                 """);
