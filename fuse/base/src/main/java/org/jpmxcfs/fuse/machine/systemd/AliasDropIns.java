@@ -95,7 +95,7 @@ public final class AliasDropIns {
                 findings.add(judge(dropIn, command, changed));
             }
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private static Finding judge(Path dropIn, Command command, LoadedUnit service)
