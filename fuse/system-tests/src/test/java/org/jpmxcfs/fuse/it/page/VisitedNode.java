@@ -13,21 +13,24 @@ import java.util.List;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.RecordedTree;
 import org.jpmxcfs.fuse.it.cluster.Browser;
+import org.jpmxcfs.fuse.it.cluster.Lan;
 import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.transport.FreePort;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A node that has started from the {@code config.db} of a real pmxcfs, and a browser that is logged
- * in to its web UI.
+ * in to its web UI. Both have a network of their own, because Chromium cancels its requests when
+ * any address of the machine changes.
  */
 final class VisitedNode implements AutoCloseable {
     private static final JsonMapper JSON = JsonDefaults.builder().build();
+    private static final String ADDRESS = "127.0.0.1:5411";
+    private static final String SITE = "http://" + ADDRESS + "/#/";
 
     private final Daemon daemon;
-    private final String site;
+    private final Lan lan;
     private final Browser browser;
 
     /**
@@ -45,16 +48,23 @@ final class VisitedNode implements AutoCloseable {
     VisitedNode(Class<?> test) throws IOException {
         Browser.requireInstalled();
         daemon = Daemon.of(test);
+        lan = Lan.of(test, 1);
         try {
+            Lan.Host host = lan.host(1);
+            host.unplug(); // or it would get an address of IPv6 a moment later
             Files.copy(RecordedTree.DATABASE, daemon.data("config.db"));
-            String address = "127.0.0.1:" + FreePort.next();
-            site = "http://" + address + "/#/";
-            daemon.startInForeground("--web=" + address);
-            browser = Browser.behind(List.of(), daemon.beside("browser"));
+            host.inside(this::startDaemon);
+            browser = Browser.behind(host.entering(), daemon.beside("browser"));
         } catch (IOException | RuntimeException | AssertionError failure) {
             daemon.close();
+            lan.close();
             throw failure;
         }
+    }
+
+    private Daemon startDaemon() throws IOException {
+        daemon.startInForeground("--web=" + ADDRESS);
+        return daemon;
     }
 
     void logIn() {
@@ -139,7 +149,7 @@ final class VisitedNode implements AutoCloseable {
     /** Reloads the page, as a pasted link does, and waits for its answers. */
     void load(String place) {
         browser.open("about:blank");
-        browser.open(site + place);
+        browser.open(SITE + place);
         awaitAnswers();
     }
 
@@ -151,7 +161,7 @@ final class VisitedNode implements AutoCloseable {
                 location.href = arguments[0];
                 return new Promise(drawn => addEventListener('hashchange', () => drawn(), { once: true }));
                 """,
-                site + place);
+                SITE + place);
     }
 
     /** Waits until the page is drawn, and no part of it waits for the node. */
@@ -219,7 +229,8 @@ final class VisitedNode implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (daemon) {
+        try (lan;
+                daemon) {
             browser.close();
         }
     }
