@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.transport.FreePort;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.node.LinkListener;
 import org.jpmxcfs.transport.raft.node.LinkStatus;
@@ -35,7 +36,7 @@ final class TestNode implements LinkListener, AutoCloseable {
     record Received(int from, Message message) {}
 
     TestNode(LinkIdentity identity) throws IOException {
-        this(identity, 0);
+        this(identity, FreePort.next());
     }
 
     TestNode(LinkIdentity identity, int port) throws IOException {
@@ -48,7 +49,7 @@ final class TestNode implements LinkListener, AutoCloseable {
     }
 
     TestNode(LinkIdentity identity, String address) throws IOException {
-        this(identity, address, 0, Times.patient(), TestNode::echo);
+        this(identity, address, FreePort.next(), Times.patient(), TestNode::echo);
     }
 
     TestNode(
