@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
+import org.junit.jupiter.api.Timeout;
 import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
@@ -21,21 +22,21 @@ import org.junit.platform.launcher.TestPlan;
  * a loop can ignore the interrupt, and constructors, argument sources and dynamic tests get none.
  *
  * <p>The watch fires when no test or class has begun or ended for a fifth longer than JUnit's
- * longest default timeout, so that an interrupted test can still clean up. JUnit calls it from one
- * thread.
+ * longest default timeout, or than a longer {@link Timeout} of the test's method. So an interrupted
+ * test can still clean up. JUnit calls the watch from one thread.
  */
 public final class HangWatch implements TestExecutionListener {
     static final String TIMEOUT = "junit.jupiter.execution.timeout.";
 
     private TestPlan plan;
-    private Optional<Duration> limit = Optional.empty();
+    private Optional<Duration> defaultTimeout = Optional.empty();
     private Timer timer;
     private Optional<TimerTask> alarm = Optional.empty();
 
     @Override
     public void testPlanExecutionStarted(TestPlan started) {
         plan = started;
-        limit = limitOf(started.getConfigurationParameters());
+        defaultTimeout = defaultTimeoutOf(started.getConfigurationParameters());
         timer = new Timer("hang-watch", true);
     }
 
@@ -55,19 +56,30 @@ public final class HangWatch implements TestExecutionListener {
     }
 
     /** Takes timeouts in the units {@code s}, {@code m} and {@code h}. */
-    private static Optional<Duration> limitOf(ConfigurationParameters settings) {
+    private static Optional<Duration> defaultTimeoutOf(ConfigurationParameters settings) {
         if (settings.get(TIMEOUT + "mode").filter(mode -> !mode.equals("enabled")).isPresent()) {
             return Optional.empty();
         }
         return settings.get(TIMEOUT + "lifecycle.method.default")
                 .or(() -> settings.get(TIMEOUT + "default"))
-                .map(text -> Duration.parse("PT" + text.replace(" ", "")))
-                .map(timeout -> timeout.plus(timeout.dividedBy(5)));
+                .map(text -> Duration.parse("PT" + text.replace(" ", "")));
+    }
+
+    private static Duration limitOf(TestIdentifier test, Duration defaultTimeout) {
+        Duration timeout =
+                test.getSource()
+                        .filter(MethodSource.class::isInstance)
+                        .map(source -> ((MethodSource) source).getJavaMethod())
+                        .map(method -> method.getAnnotation(Timeout.class))
+                        .map(own -> Duration.of(own.value(), own.unit().toChronoUnit()))
+                        .filter(own -> own.compareTo(defaultTimeout) > 0)
+                        .orElse(defaultTimeout);
+        return timeout.plus(timeout.dividedBy(5));
     }
 
     private void watch(TestIdentifier test) {
         alarm.ifPresent(TimerTask::cancel);
-        alarm = limit.map(time -> schedule(test, time));
+        alarm = defaultTimeout.map(timeout -> schedule(test, limitOf(test, timeout)));
     }
 
     private TimerTask schedule(TestIdentifier test, Duration time) {

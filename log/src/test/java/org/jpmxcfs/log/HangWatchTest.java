@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,15 @@ class HangWatchTest {
     @EnabledIfSystemProperty(named = MAY_HANG, matches = "true")
     static final class IgnoringInterrupts {
         @Test
+        void shouldHang() {
+            new Semaphore(0).acquireUninterruptibly();
+        }
+    }
+
+    @EnabledIfSystemProperty(named = MAY_HANG, matches = "true")
+    static final class OwnTimeout {
+        @Test
+        @Timeout(6)
         void shouldHang() {
             new Semaphore(0).acquireUninterruptibly();
         }
@@ -54,10 +64,12 @@ class HangWatchTest {
 
     @ParameterizedTest
     @CsvSource({
-        "IgnoringInterrupts, IgnoringInterrupts.shouldHang, IgnoringInterrupts.shouldHang(",
-        "HangingConstructor, HangingConstructor, HangingConstructor.<init>("
+        "IgnoringInterrupts, IgnoringInterrupts.shouldHang, IgnoringInterrupts.shouldHang(, 6",
+        "OwnTimeout, OwnTimeout.shouldHang, OwnTimeout.shouldHang(, 7",
+        "HangingConstructor, HangingConstructor, HangingConstructor.<init>(, 6"
     })
-    void shouldEndTheJvmWithTheNameAndTheStackOfTheTest(String testClass, String name, String frame)
+    void shouldEndTheJvmWithTheNameAndTheStackOfTheTest(
+            String testClass, String name, String frame, int seconds)
             throws IOException, InterruptedException {
         // given
         Path errors = directory.resolve("errors");
@@ -83,7 +95,10 @@ class HangWatchTest {
         String report = Files.readString(errors);
         assertTrue(hasEnded, report);
         assertEquals(1, run.exitValue(), report);
-        assertTrue(report.contains("[ERROR] HangWatchTest$" + name + ": hangs for 6 s"), report);
+        assertTrue(
+                report.contains(
+                        "[ERROR] HangWatchTest$%s: hangs for %d s".formatted(name, seconds)),
+                report);
         assertTrue(report.contains("org.jpmxcfs.log.HangWatchTest$" + frame), report);
     }
 }
