@@ -7,7 +7,7 @@ use strict;
 use warnings;
 
 use JSON::PP ();
-use List::Util qw(any first max);
+use List::Util qw(any first max none);
 
 use PVE::Cluster;
 use PVE::INotify;
@@ -131,11 +131,11 @@ sub require_configuration {
 }
 
 # Without VM.Config.Options, Proxmox refuses the whole configuration of a container that has an environment.
+# pmxcfs is asked for all guests: the query for one guest fails if its configuration is empty.
 sub refused_guests {
-    my ($only) = @_;
     my $environment = PVE::RPCEnvironment::get();
     my $name = $environment->get_user();
-    my $found = PVE::Cluster::get_guest_config_properties(['lxc.environment.runtime'], $only);
+    my $found = PVE::Cluster::get_guest_config_properties(['lxc.environment.runtime']);
     return map { 0 + $_ }
         grep { !defined $environment->permissions($name, "/vms/$_")->{'VM.Config.Options'} } keys %$found;
 }
@@ -164,7 +164,10 @@ sub user_with {
 
 sub user_for_guest {
     my ($guest, @paths) = @_;
-    if (refused_guests($guest)) {
+    if (none { $_ eq "/vms/$guest" } all_guests()) {
+        Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, "there is no guest $guest");
+    }
+    if (any { $_ == $guest } refused_guests()) {
         Jpmxcfs::Daemon::fail(403, "Permission check failed (/vms/$guest, VM.Config.Options)");
     }
     return user_with("/vms/$guest", @paths);

@@ -1,7 +1,7 @@
 package StandIns;
 
 # As little of Proxmox as the tab's modules call. The cluster has node1, node2 and node3, which is offline.
-# The container 200 has an environment.
+# The container 200 has an environment, and the configuration of the guest 101 is empty.
 
 use strict;
 use warnings;
@@ -24,11 +24,16 @@ sub PVE::Storage::Plugin::register { die "registered as a kind of storage\n" }
 sub PVE::INotify::nodename { return 'node1' }
 sub PVE::Cluster::cfs_update { return $_[0] && $IS_PMXCFS_STOPPED && die "Connection refused\n" }
 sub PVE::Cluster::get_nodelist { return [qw(node1 node2 node3)] }
-sub PVE::Cluster::get_vmlist { return { ids => { 100 => {}, 101 => {} } } }
+sub PVE::Cluster::get_vmlist { return { ids => { 100 => {}, 101 => {}, 200 => {} } } }
 sub PVE::Cluster::get_node_kv { return { $_[0] =~ /periods/ ? %PERIODS : %ANNOUNCED } }
 sub PVE::Cluster::broadcast_node_kv { return defined $_[1] && warn "announced $_[0]\n" }
-sub PVE::Cluster::get_guest_config_properties { return ($_[1] // 200) == 200 ? { 200 => {} } : {} }
 sub PVE::APIServer::Utils::read_proxy_config { return {} }
+
+sub PVE::Cluster::get_guest_config_properties {
+    my (undef, $guest) = @_;
+    return { 200 => {} } if ($guest // 200) == 200;
+    return $guest == 100 ? {} : die "ipcc_send_rec[13] failed\n";
+}
 
 sub PVE::Cluster::get_members {
     return { (map { ($_ => { online => 1 }) } 'node1', @MORE_ONLINE), node2 => { online => 1, ip => '2' } };

@@ -68,6 +68,22 @@ class TabRoutesTest {
                 run("pvedaemon", "call", route, "vmid=200", "change=1").out());
     }
 
+    @ParameterizedTest
+    @CsvSource({"guest_changes", "blame", "undo"})
+    void shouldSayThatAGuestDoesNotExist(String route) {
+        assertEquals(
+                "409 there is no guest 999\n",
+                run("pvedaemon", "call", route, "vmid=999", "change=1").out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"guest_changes", "blame", "undo"})
+    void shouldTreatAnEmptyConfigurationLikeAnyOther(String route) {
+        assertEquals(
+                run("pvedaemon", "call", route, "vmid=100", "change=1"),
+                run("pvedaemon", "call", route, "vmid=101", "change=1"));
+    }
+
     /** The stand-ins let carol audit the guest 100 and the storage nas. */
     @Test
     void shouldTellTheDaemonNoMoreThanTheUserMayRead() throws IOException {
