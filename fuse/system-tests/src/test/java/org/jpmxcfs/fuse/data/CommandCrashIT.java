@@ -11,14 +11,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.jpmxcfs.fuse.it.crash.CrashMachine;
+import org.jpmxcfs.fuse.it.crash.CrashSearch.Reach;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
 import org.jpmxcfs.fuse.it.crash.Procedure;
 import org.jpmxcfs.fuse.it.crash.Procedure.Step;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.FileTree;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A crash at any moment of a command that changes the data directory of a single node. */
 final class CommandCrashIT extends CrashTests {
@@ -63,13 +68,23 @@ final class CommandCrashIT extends CrashTests {
                                 "node restore with limits",
                                 CommandCrashIT::backUpLimits,
                                 NodeSteps::restore)
-                        .comparing(CommandCrashIT::requireRestoredLimits),
+                        .comparing(CommandCrashIT::requireRestoredLimits));
+    }
+
+    /** All states would take hours: each recovery waits some seconds for the audit's first run. */
+    @Test
+    @Tag("long")
+    @Timeout(value = 90, unit = TimeUnit.MINUTES)
+    void shouldRecoverFromEachPointOfAWideRedaction() throws Exception {
+        Procedure redaction =
                 Procedure.of(
                                 "a redaction of a log line, the index and the mail",
                                 CommandCrashIT::spreadPassword,
                                 CommandCrashIT::redact)
                         .recoveredBy(CommandCrashIT::finishRedaction)
-                        .comparing(CommandCrashIT::requireNoLeak));
+                        .comparing(CommandCrashIT::requireNoLeak);
+
+        check(redaction, Reach.EACH_POINT);
     }
 
     /** A command on a stopped node, which the administrator runs again after the crash. */

@@ -83,6 +83,7 @@ public final class CrashSearch implements AutoCloseable {
         }
         Procedure.Step recovery = procedure.recovery();
         List<CrashState> chosen = choose(states, reach);
+        System.out.printf("%s: chose %d of %d states%n", procedure, chosen.size(), states.size());
         int secondCount = 0;
         for (int i = 0; i < chosen.size() && failures.size() < FAILURES_MAX; i++) {
             CrashState first = chosen.get(i);
@@ -99,9 +100,7 @@ public final class CrashSearch implements AutoCloseable {
             }
         }
 
-        System.out.printf(
-                "%s: chose %d of %d states, and %d after a second crash%n",
-                procedure, chosen.size(), states.size(), secondCount);
+        System.out.printf("%s: also checked %d states of a second crash%n", procedure, secondCount);
         assertEquals("", String.join("\n\n", failures));
     }
 
