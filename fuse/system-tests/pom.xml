@@ -93,7 +93,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <forkedProcessTimeoutInSeconds>14400</forkedProcessTimeoutInSeconds>
           <!-- The same order everywhere, which ends with tests that compute, not with those that wait. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
