@@ -10,6 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.page.VisitedNode.Listed;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.log.TestSeed;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * For random files and moments of a random history, the page shows the bytes that {@code show}
@@ -47,6 +49,7 @@ class RandomPageIT {
 
     @Test
     @Tag("long")
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void shouldAgreeWithTheCommandsAtManyMoments() throws IOException {
         compareAtRandom(Integer.getInteger("page.moments", 300));
     }
