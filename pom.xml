@@ -631,6 +631,7 @@
       <properties>
         <test.excluded/>
         <test.jvm.rounds/>
+        <test.timeout>20m</test.timeout>
       </properties>
     </profile>
     <profile>
