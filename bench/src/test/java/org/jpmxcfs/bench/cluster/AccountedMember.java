@@ -64,7 +64,8 @@ final class AccountedMember {
     long cpuNanos() {
         Thread[] living = new Thread[THREADS_MAX];
         return Arrays.stream(living, 0, threads.enumerate(living))
-                .mapToLong(one -> ManagementFactory.getThreadMXBean().getThreadCpuTime(one.getId()))
+                .mapToLong(Thread::threadId)
+                .map(ManagementFactory.getThreadMXBean()::getThreadCpuTime)
                 .filter(nanos -> nanos > 0)
                 .sum();
     }

@@ -36,7 +36,7 @@ final class QueryWatchdog implements AutoCloseable {
 
     private final Duration limit;
     private final Consumer<String> onUnstoppable;
-    private final long queryThreadId = Thread.currentThread().getId();
+    private final long queryThreadId = Thread.currentThread().threadId();
     private final long residentMibAtStart;
     private volatile Optional<String> violation = Optional.empty();
 
