@@ -68,8 +68,9 @@
     <test.jvm.computing>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} -XX:+UseSerialGC</test.jvm.computing>
 
     <!-- The quick tier of tests. The profiles "all" and "long" choose the other tiers: see CONTRIBUTING.md. -->
-    <!-- Tags of unit tests that do not run. -->
+    <!-- Tags of unit tests that do not run. The first is also for the command line. -->
     <test.excluded>slow</test.excluded>
+    <test.tier.excluded>long</test.tier.excluded>
     <!-- Tags of the tests named *IT that run, or empty for all; and tags of those that do not run. -->
     <it.groups>short</it.groups>
     <it.excluded>long,timed</it.excluded>
@@ -428,7 +429,7 @@
           <version>3.7.0</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
-            <excludedGroups>${test.excluded}</excludedGroups>
+            <excludedGroups>${test.tier.excluded},${test.excluded}</excludedGroups>
             <!-- The same order everywhere. It begins the classes that wait longest early, beside those that compute. -->
             <runOrder>reversealphabetical</runOrder>
             <jvm>${test.jvm}</jvm>
@@ -600,25 +601,19 @@
         <test.forks>3</test.forks>
       </properties>
     </profile>
-    <!-- The nightly tier: only the tests named *IT that are tagged "long". -->
+    <!-- The nightly tier: only the tests that have the annotation LongTest. -->
     <profile>
       <id>long</id>
       <properties>
+        <test.excluded/>
+        <test.tier.excluded>!long</test.tier.excluded>
+        <test.jvm.rounds/>
+        <test.timeout>20m</test.timeout>
         <it.groups>long</it.groups>
         <it.excluded/>
         <it.timeout>20m</it.timeout>
         <it.preparation.timeout>60m</it.preparation.timeout>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skip>true</skip>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- A test that -Dtest or -Dit.test names runs whatever its tier is. -->
     <profile>
@@ -630,6 +625,7 @@
       </activation>
       <properties>
         <test.excluded/>
+        <test.tier.excluded/>
         <test.jvm.rounds/>
         <test.timeout>20m</test.timeout>
       </properties>

@@ -64,7 +64,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>computing,${test.excluded}</excludedGroups>
+              <excludedGroups>computing,${test.tier.excluded},${test.excluded}</excludedGroups>
             </configuration>
           </execution>
           <execution>

@@ -75,6 +75,11 @@ choose_tests() {
         last=$word
         case $word in
             --all) tests=whole for_maven+=(-Pall) ;;
+            --long) tests=whole for_maven+=(-Plong) ;;
+            --long=*)
+                require_subject "${word#*=}"
+                tests=whole for_maven+=(-Plong -Dsubject="${word#*=}")
+                ;;
             -Pall | -Plong) tests=whole for_maven+=("$word") ;;
             -Dit.test=*) tests=whole integration=${word#*=} ;;
             -Dtest=*) unit=${word#*=} ;;
@@ -84,6 +89,13 @@ choose_tests() {
     # Only the named tests run, in whichever module they are.
     [[ $unit == none && $integration == none ]] ||
         for_maven+=(-Dtest="$unit" -Dit.test="$integration" -D{surefire,failsafe}.failIfNoSpecifiedTests=false)
+}
+
+# Ends the script unless $1 is a subject of the annotation LongTest.
+require_subject() {
+    local subjects
+    subjects=$(sed -nE 's/^ +([A-Z]+),?$/\L\1/p' "$root/log/src/test/java/org/jpmxcfs/log/LongTest.java")
+    grep -qixF -- "$1" <<<"$subjects" || die "no long test has the subject '$1': give one of ${subjects//$'\n'/, }" 2
 }
 
 # Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it, and it

@@ -7,6 +7,8 @@ import org.jpmxcfs.bench.mount.GrowthBenchmark;
 import org.jpmxcfs.bench.mount.RecoveryBenchmark;
 import org.jpmxcfs.bench.mount.ScaleBenchmark;
 import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +39,7 @@ class ShortScaleIT {
     }
 
     @Test
-    @Tag("long")
+    @LongTest(Subject.BENCH)
     void shouldServeTheSameGuestsAfterEachRebuild() {
         int status =
                 new CommandLine(new RecoveryBenchmark())
@@ -51,7 +53,7 @@ class ShortScaleIT {
     }
 
     @Test
-    @Tag("long")
+    @LongTest(Subject.BENCH)
     void shouldMeasureEachCommand() {
         int status =
                 new CommandLine(new GrowthBenchmark())

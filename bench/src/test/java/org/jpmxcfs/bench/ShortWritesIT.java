@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import org.jpmxcfs.bench.mount.WritesBenchmark;
 import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code bench/run writes} in a short form. */
-@Tag("long")
+@LongTest(Subject.BENCH)
 class ShortWritesIT {
     @Test
     void shouldCountWhatReachesTheDisk() throws Exception {

@@ -750,6 +750,9 @@ class LauncherTest {
         assertEquals("short: -pl log -am", chosenTests("-pl log -am"));
         assertEquals("whole: -pl log -Pall -am", chosenTests("-pl log --all -am"));
         assertEquals("whole: -Plong", chosenTests("-Plong"));
+        assertEquals("whole: -Plong", chosenTests("--long"));
+        assertEquals("whole: -Plong -Dsubject=raft", chosenTests("--long=raft"));
+        assertTrue(chosenTests("--long=rafts").matches(".*'rafts': give one of storage, .*bench"));
         assertTrue(chosenTests("-pl log,fuse -am").contains(" -pl log,fuse/app,fuse/base,"));
         assertEquals("whole: -pl fuse/mount -am -Pall", chosenTests("-pl fuse/mount -am --all"));
         String inAnyModule =
@@ -807,7 +810,9 @@ class LauncherTest {
     }
 
     private static String chosenTests(String arguments) throws Exception {
-        return bash("choose_tests " + arguments + "; echo \"$tests: ${for_maven[*]}\"");
+        return bash(
+                "root=../..; die() { echo \"$1\"; exit; }; choose_tests %s;".formatted(arguments)
+                        + " echo \"$tests: ${for_maven[*]}\"");
     }
 
     @Test

@@ -19,9 +19,10 @@ import org.jpmxcfs.fuse.it.crash.CrashSearch.Reach;
 import org.jpmxcfs.fuse.it.crash.CrashTests;
 import org.jpmxcfs.fuse.it.crash.Procedure;
 import org.jpmxcfs.fuse.it.crash.Procedure.Step;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.FileTree;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -73,7 +74,7 @@ final class CommandCrashIT extends CrashTests {
 
     /** All states would take hours: each recovery waits some seconds for the audit's first run. */
     @Test
-    @Tag("long")
+    @LongTest(Subject.CRASH)
     @Timeout(value = 90, unit = TimeUnit.MINUTES)
     void shouldRecoverFromEachPointOfAWideRedaction() throws Exception {
         Procedure redaction =

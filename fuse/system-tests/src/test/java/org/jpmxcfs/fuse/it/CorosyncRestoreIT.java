@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
-import org.junit.jupiter.api.Tag;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Test;
 
 /** A node of a cluster with Corosync is restored, and another one gets a new name. */
-@Tag("long")
+@LongTest(Subject.SERVICE)
 class CorosyncRestoreIT extends RestoredCluster {
     private static final String COROSYNC_CONF =
             """

@@ -11,9 +11,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * stands for pmxcfs: it only shows who has {@code /etc/pve}.
  */
 @Timeout(3_600)
-@Tag("long")
+@LongTest(Subject.SERVICE)
 class FromPmxcfsIT {
     private static final Path SERVICE_PAGE = Path.of("../../docs/service.md");
     private static final Path NODES_PAGE = Path.of("../../docs/nodes.md");

@@ -9,12 +9,13 @@ import java.nio.file.Path;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The history process reads the largest tree within its heap. */
-@Tag("long")
+@LongTest(Subject.STORAGE)
 class LargeTreeIT {
     private static final int GUESTS = 100;
 

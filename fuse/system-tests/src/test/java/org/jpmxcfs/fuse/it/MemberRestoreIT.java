@@ -7,12 +7,13 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes of a cluster of the own engine are restored: one of them, and one after all were lost. */
-@Tag("long")
+@LongTest(Subject.SERVICE)
 class MemberRestoreIT extends RestoredCluster {
     /** Names a second network, in which no other node of the cluster exists. */
     private interface AllLost {}

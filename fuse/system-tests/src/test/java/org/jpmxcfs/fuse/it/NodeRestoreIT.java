@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * command, which then gets another name. {@code RestoredMemberTest} has the members of clusters.
  */
 @Timeout(3_600)
-@Tag("long")
+@LongTest(Subject.SERVICE)
 class NodeRestoreIT {
     private static final String GUEST = "/etc/pve/nodes/node1/qemu-server/101.conf";
 

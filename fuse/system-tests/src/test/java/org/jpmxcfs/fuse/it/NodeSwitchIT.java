@@ -11,9 +11,10 @@ import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * same lock, and mounts a tmpfs. {@link ObserverServiceIT} has the original.
  */
 @Timeout(1_800)
-@Tag("long")
+@LongTest(Subject.SERVICE)
 class NodeSwitchIT {
     /** Each kill costs a start of the daemon; 1 tries every step. */
     private static final int STRIDE = Integer.getInteger("switch.stride", 3);

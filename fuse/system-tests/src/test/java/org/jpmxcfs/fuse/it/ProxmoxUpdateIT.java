@@ -10,9 +10,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * same steps, as those of Proxmox and debhelper.
  */
 @Timeout(1_800)
-@Tag("long")
+@LongTest(Subject.SERVICE)
 class ProxmoxUpdateIT {
 
     private static final String UNIT =

@@ -7,12 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An undo in the web UI of the service, in a booted system. A script stands in for pvesh. */
-@Tag("long")
+@LongTest(Subject.WEB)
 class WebUndoServiceIT {
     /** Like a hotplug, it changes a network device, which the unit's sandbox forbids. */
     private static final String INSTALL_PVESH =

@@ -12,11 +12,12 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 /** The page of a cluster in a real browser, as an administrator uses it. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@LongTest(Subject.WEB)
 class PageIT {
     private static final String SITE = "http://127.0.0.1:5411";
 

@@ -7,11 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import org.jpmxcfs.fuse.it.LargeSaves;
 import org.jpmxcfs.fuse.it.LoopDisk;
-import org.junit.jupiter.api.Tag;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Test;
 
 /** A Raft cluster of two, in which each change needs the member with the small disk. */
-@Tag("long")
+@LongTest(Subject.RAFT)
 class SmallDiskIT {
     private static final long DISK_BYTES = 96 << 20;
 

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import java.nio.file.Files;
 import org.jpmxcfs.fuse.it.LargeSaves;
 import org.jpmxcfs.fuse.it.LoopDisk;
-import org.junit.jupiter.api.Tag;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Test;
 
 /** A member of a Corosync cluster whose history does not fit on its disk. */
-@Tag("long")
+@LongTest(Subject.COROSYNC)
 class CorosyncSmallDiskIT {
     private static final long DISK_BYTES = 64 << 20;
 

@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.crash.CrashSearch.Reach;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +55,7 @@ public abstract class CrashTests {
         check(procedure, Reach.SAMPLE);
     }
 
-    @Tag("long")
+    @LongTest(Subject.CRASH)
     @Timeout(value = 90, unit = TimeUnit.MINUTES)
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("allProcedures")

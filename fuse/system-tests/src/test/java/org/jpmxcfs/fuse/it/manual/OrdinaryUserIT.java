@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The daemon of a user other than root, beside the machine's own. */
@@ -111,7 +112,7 @@ class OrdinaryUserIT {
     }
 
     @Test
-    @Tag("long")
+    @LongTest(Subject.RAFT)
     void shouldReachAWitnessInsideAndOutsideALoginSession() throws IOException {
         // given
         type("install -d -o 4242 /run/user/4242");

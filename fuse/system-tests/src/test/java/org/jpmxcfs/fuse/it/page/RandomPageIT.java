@@ -13,10 +13,11 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.page.VisitedNode.Listed;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,7 +49,7 @@ class RandomPageIT {
     }
 
     @Test
-    @Tag("long")
+    @LongTest(Subject.WEB)
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void shouldAgreeWithTheCommandsAtManyMoments() throws IOException {
         compareAtRandom(Integer.getInteger("page.moments", 300));
