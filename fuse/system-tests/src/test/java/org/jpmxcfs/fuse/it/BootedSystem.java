@@ -23,16 +23,26 @@ import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.ShellWord;
 
 /**
- * A Debian 12 of its own that systemd has booted: a root made by debootstrap once and kept outside
+ * A Debian 13 of its own that systemd has booted: a root made by debootstrap once and kept outside
  * of the checkout, below a file system in memory that takes what a test changes until it is closed.
  */
 public final class BootedSystem implements AutoCloseable {
-    /** What the package needs, so that it can be installed without a network. */
-    private static final String PACKAGES =
-            "systemd,systemd-sysv,dbus,procps,psmisc,openjdk-17-jre-headless,libfuse2,libqb100,corosync,iproute2,perl";
+    /** A release of Debian, with what the package needs there to be installed without a network. */
+    private record Release(String name, String packages) {
+        /** The number changes with the packages. */
+        Path root() {
+            return Path.of(System.getProperty("user.home"), ".cache/jpmxcfs", name + "-4");
+        }
+    }
 
-    private static final Path KEPT =
-            Path.of(System.getProperty("user.home"), ".cache/jpmxcfs/bookworm-4");
+    private static final String PACKAGES =
+            "systemd,systemd-sysv,dbus,procps,psmisc,libqb100,corosync,iproute2,perl";
+    private static final Release DEBIAN_12 =
+            new Release("bookworm", PACKAGES + ",openjdk-17-jre-headless,libfuse2");
+    private static final Release DEBIAN_13 =
+            new Release("trixie", PACKAGES + ",openjdk-25-jre-headless,libfuse2t64");
+
+    private static final Path KEPT = DEBIAN_13.root();
     private static final String MIRROR = "http://deb.debian.org/debian";
     private static final String PROXY =
             "http_proxy=" + System.getenv().getOrDefault("JPMXCFS_TEST_PROXY", "");
@@ -130,7 +140,7 @@ public final class BootedSystem implements AutoCloseable {
      */
     static BootedSystem boot(Path shared, Path log) throws IOException {
         requireTools();
-        makeRoot();
+        makeRoot(DEBIAN_13);
         makeInstalled();
         BootedSystem system = layered("" + KEPT, shared, log, "--private-network");
         system.putClassArchives();
@@ -138,7 +148,16 @@ public final class BootedSystem implements AutoCloseable {
         return system;
     }
 
-    /** The same with the package. */
+    /** The same on Debian 12, which has only Java 17. */
+    static BootedSystem bootDebian12(Path shared, Path log) throws IOException {
+        requireTools();
+        makeRoot(DEBIAN_12);
+        BootedSystem system = layered("" + DEBIAN_12.root(), shared, log, "--private-network");
+        system.bootOrClose();
+        return system;
+    }
+
+    /** The same on Debian 13 with the package. */
     public static BootedSystem bootInstalled(Path shared, Path log) throws IOException {
         BootedSystem system = installed(shared, log, "--private-network");
         system.bootOrClose();
@@ -161,7 +180,7 @@ public final class BootedSystem implements AutoCloseable {
     private static BootedSystem installed(Path shared, Path log, String network)
             throws IOException {
         requireTools();
-        makeRoot();
+        makeRoot(DEBIAN_13);
         makeInstalled();
         BootedSystem system = layered(INSTALLED + ":" + KEPT, shared, log, network);
         system.makeNoClassArchivesLater();
@@ -180,7 +199,7 @@ public final class BootedSystem implements AutoCloseable {
         Path archives = INSTALLED.resolve(CLASS_ARCHIVES);
         if (Files.isDirectory(archives)) {
             Path there = Files.createDirectories(root.resolve(CLASS_ARCHIVES));
-            String copy = "cp --archive \"$0\"/classes-??{,-history,-undo}.jsa* \"$1\" || true";
+            String copy = "cp --archive \"$0\"/classes-??{,-history,-undo}.aot* \"$1\" || true";
             CommandRun.of("bash", "-c", copy, archives + "", there + "");
         }
     }
@@ -377,13 +396,13 @@ public final class BootedSystem implements AutoCloseable {
         Prerequisites.requireProgram("nsenter", "util-linux");
     }
 
-    private static void makeRoot() throws IOException {
+    private static void makeRoot(Release release) throws IOException {
         Files.createDirectories(KEPT.getParent());
         once(
                 KEPT.resolveSibling("making.lock"),
                 () -> {
-                    if (!Files.isDirectory(KEPT)) {
-                        bootstrap();
+                    if (!Files.isDirectory(release.root())) {
+                        bootstrap(release);
                     }
                 });
     }
@@ -443,7 +462,7 @@ public final class BootedSystem implements AutoCloseable {
         CommandRun.of(MAKING, command).requireSuccess();
     }
 
-    private static void bootstrap() throws IOException {
+    private static void bootstrap(Release release) throws IOException {
         Path fresh = Files.createTempDirectory(KEPT.getParent(), "making");
         CommandRun made =
                 CommandRun.of(
@@ -453,15 +472,15 @@ public final class BootedSystem implements AutoCloseable {
                                 PROXY,
                                 "debootstrap",
                                 "--variant=minbase",
-                                "--include=" + PACKAGES,
-                                "bookworm",
+                                "--include=" + release.packages(),
+                                release.name(),
                                 fresh.toString(),
                                 MIRROR));
         if (made.status() != 0) {
             removeHalfMade(fresh);
             Prerequisites.endForLackOf("a system from debootstrap: " + made.out());
         }
-        Files.move(fresh, KEPT, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(fresh, release.root(), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** The system's own files are mounted in there, and must not be removed with it. */

@@ -119,6 +119,7 @@ class PackageIT {
         Path system = root.resolve("system");
         String program = system.resolve("usr/bin/jpmxcfs").toString();
         dpkg("--install", debianPackage).requireSuccess();
+        keepVersionWithoutJava(debianPackage);
         keepSettingsAtAnUpgrade(debianPackage, program);
         releaseDivertedPrograms(debianPackage);
 
@@ -129,12 +130,24 @@ class PackageIT {
         requireUnit(system);
         stayDisabledAtAFirstBoot(system);
 
-        Files.writeString(system.resolve("usr/share/jpmxcfs/classes-17.jsa"), "made by a mount");
+        Files.writeString(system.resolve("usr/share/jpmxcfs/classes-25.aot"), "made by a mount");
         Path pmxcfs = removeFromARescueSystem(system);
         assertEquals("the original", Files.readString(pmxcfs));
         Files.delete(pmxcfs);
         assertEquals(List.of(), filesBelow(system.resolve("usr")));
         purge(system.resolve("var/lib"));
+    }
+
+    /** The database of this system has no Java. The installed version may run on an older one. */
+    private void keepVersionWithoutJava(String debianPackage) throws IOException {
+        Path version = root.resolve("system/usr/share/jpmxcfs/version");
+        Files.writeString(version, "former\n");
+
+        CommandRun refused = dpkg("--refuse-depends", "--install", debianPackage);
+
+        assertEquals(1, refused.status(), refused::toString);
+        assertTrue(refused.err().contains("openjdk-25-jre-headless"), refused::toString);
+        assertEquals("former\n", Files.readString(version));
     }
 
     private void keepSettingsAtAnUpgrade(String debianPackage, String program) throws IOException {
@@ -151,12 +164,14 @@ class PackageIT {
                 .requireSuccess();
         String written = Files.readString(settings);
         assertTrue(written.contains("--history=90d"), written);
+        Path ofJava21 = Files.createFile(system.resolve("var/cache/jpmxcfs/classes-21.jsa"));
 
         // when
         dpkg("--install", debianPackage).requireSuccess();
 
         // then
         assertEquals(written, Files.readString(settings));
+        assertFalse(Files.exists(ofJava21));
         assertEquals(
                 PosixFilePermissions.fromString("rw-------"),
                 Files.getPosixFilePermissions(settings));

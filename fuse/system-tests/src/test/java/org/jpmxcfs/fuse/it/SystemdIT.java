@@ -228,7 +228,7 @@ class SystemdIT {
                         gap, "sh", "-c", "mkfifo /run/still; exec bash /shared/reader /run/still");
         run("apt-get", "upgrade", "-y").requireSuccess();
         // Without these classes the reader would wait for twice as long.
-        String archived = run("cat", "/var/cache/jpmxcfs/classes-17-netty.jsa.key").out();
+        String archived = run("cat", "/var/cache/jpmxcfs/classes-25-netty.aot.key").out();
         assertTrue(archived.startsWith(NewerPackage.VERSION), archived);
         assertTrue(isServing());
         assertTrue(!mainProcess().equals(before));
