@@ -27,8 +27,7 @@
   </modules>
 
   <properties>
-    <!-- Proxmox VE 8 has no newer Java. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -54,9 +53,9 @@
     <jmh.version>1.37</jmh.version>
     <google-java-format.version>2.0.0</google-java-format.version>
 
-    <!-- Chronicle Queue reaches into the JDK; JDK 24 and later also ask before native access. -->
+    <!-- Chronicle Queue reaches into the JDK. Java warns of native access and of Unsafe, unless they are allowed. -->
     <jvm.opens>--add-opens java.base/java.lang.reflect=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED</jvm.opens>
-    <jvm.native/>
+    <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
     <!-- Native parts and scratch files of libraries stay in target, whatever ends a test. -->
     <jvm.properties>-Dorg.sqlite.tmpdir="${project.build.directory}" -Dproject.build.directory="${project.build.directory}" -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Djava.awt.headless=true</jvm.properties>
     <!-- Sets the environment of all tests. -->
@@ -531,7 +530,7 @@
                 <configuration>
                   <rules>
                     <requireJavaVersion>
-                      <version>[17,)</version>
+                      <version>[25,)</version>
                     </requireJavaVersion>
                     <requireMavenVersion>
                       <version>[3.10,)</version>
@@ -718,15 +717,6 @@
       <properties>
         <!-- A newer compiler warns of more, and nobody's first build may fail for that. -->
         <warnings.end>-Xlint:-processing</warnings.end>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk24</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <jvm.native>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native>
       </properties>
     </profile>
   </profiles>

@@ -1,4 +1,4 @@
-# All steps are in .ci/run and .ci/release. But for the job lint, they also work on any fresh Debian.
+# All steps are in .ci/run and .ci/release. But for the job lint, they also work on any fresh Debian 13.
 # The runner's image is fixed, because the tests use its kernel. Maven's cache is in /root, whatever HOME says.
 name: ci
 
@@ -23,7 +23,7 @@ jobs:
     steps:
       - run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git libatomic1 openjdk-25-jdk-headless maven
+          apt-get install -y --no-install-recommends ca-certificates git libatomic1
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-node@v5
@@ -39,12 +39,8 @@ jobs:
   unit:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        debian: ["12", "13"] # Java 17 and 21
     container:
-      image: debian:${{ matrix.debian }}
+      image: debian:13
       options: --init # the runner's own first process collects no zombies
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
@@ -59,18 +55,14 @@ jobs:
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with:
-          name: unit-reports-debian-${{ matrix.debian }}
+          name: unit-reports
           path: target/unit/
 
   system:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        debian: ["12", "13"] # Java 17 and 21
     container:
-      image: debian:${{ matrix.debian }}
+      image: debian:13
       # Tests mount file systems, and make namespaces and loop devices. Overlays need a real file system below them.
       options: --init --privileged --volume /dev:/dev --volume /root/.cache
     steps:
@@ -86,7 +78,7 @@ jobs:
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with:
-          name: system-reports-debian-${{ matrix.debian }}
+          name: system-reports
           path: |
             target/test.log
             **/target/surefire-reports/
@@ -100,9 +92,9 @@ jobs:
       options: --init --privileged # an ordinary user mounts the demo
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      # The newest Java that we support, the locale that the job sets, and another zone of the system than the job's.
+      # The locale that the job sets, and another zone of the system than the job's.
       - run: |
-          apt-get install -y --no-install-recommends locales openjdk-25-jdk-headless tzdata
+          apt-get install -y --no-install-recommends locales tzdata
           localedef -i de_DE -f UTF-8 de_DE.UTF-8
           ln -sf /usr/share/zoneinfo/America/Los_Angeles /etc/localtime
       - uses: actions/checkout@v5
@@ -113,8 +105,6 @@ jobs:
           key: maven-${{ github.job }}-${{ hashFiles('pom.xml', '*/pom.xml', 'fuse/*/pom.xml', '.ci/*') }}
           restore-keys: maven-${{ github.job }}-
       - run: .ci/run unusual
-        env:
-          JAVA_HOME: /usr/lib/jvm/java-25-openjdk-amd64
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with:
@@ -124,12 +114,8 @@ jobs:
   benchmarks:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        debian: ["12", "13"] # Java 17 and 21
     container:
-      image: debian:${{ matrix.debian }}
+      image: debian:13
       # The comparison with the base of a pull request mounts file systems.
       options: --init --privileged
     steps:
@@ -152,23 +138,21 @@ jobs:
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with:
-          name: benchmarks-debian-${{ matrix.debian }}
+          name: benchmarks
           path: target/benchmarks/
 
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || startsWith(github.ref, 'refs/tags/')
     runs-on: ubuntu-24.04
     timeout-minutes: 360
-    strategy:
-      fail-fast: false
-      matrix:
-        debian: ["12", "13"] # Java 17 and 21
     container:
-      image: debian:${{ matrix.debian }}
+      image: debian:13
       options: --init --privileged --volume /dev:/dev --volume /root/.cache # as for the job system
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # a test builds the last release
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache@v5
         with:
@@ -179,7 +163,7 @@ jobs:
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with:
-          name: long-reports-debian-${{ matrix.debian }}
+          name: long-reports
           path: |
             target/test.log
             **/target/surefire-reports/
@@ -193,7 +177,7 @@ jobs:
     permissions:
       contents: write
     container:
-      image: debian:12 # Java 17: what it builds runs on newer ones, too
+      image: debian:13
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gh git
       - uses: actions/checkout@v5

@@ -40,7 +40,7 @@ pick_apt_line() {
     esac
 }
 
-# The first of these package names that the release has; the JDK and libfuse 2 are called differently on 12 and 13.
+# The first of these package names that the release has; libfuse 2 is called differently on 12 and 13.
 first_available() {
     local name names
     for name in "$@"; do
@@ -92,12 +92,21 @@ has_library() {
     [[ $(PATH=$PATH:/sbin:/usr/sbin ldconfig -p 2>/dev/null) == *"$1"* ]]
 }
 
+# Whether apt has Java 25: on Debian 13 and later, and on systems such as Ubuntu, whose version of Debian ends in "sid".
+has_java_package() {
+    grep -qsE '^1[3-9]|sid$' /etc/debian_version
+}
+
 # Installs what the machine lacks for the command in $2 and on. $1 is the program of Java that it needs: java, or javac
 # together with Maven.
 install_missing() {
     local missing=() program=$1
     shift
-    find_java "$program" || missing+=('to build and run|openjdk-17-jdk-headless|openjdk-21-jdk-headless|default-jdk-headless')
+    if ! find_java "$program"; then
+        has_java_package ||
+            die "no JDK 25 or newer was found: install one, such as Eclipse Temurin, in /usr/lib/jvm, or set JAVA_HOME"
+        missing+=('to build and run|openjdk-25-jdk-headless')
+    fi
     [[ $program == java ]] || command -v mvn >/dev/null || missing+=('to build|maven')
     if [[ ${1:-} == mount || ${*:1:2} == 'cluster demo' ]]; then
         has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
@@ -169,6 +178,13 @@ provide_maven() {
     PATH=$PWD/target/apache-maven-$version/bin:$PATH
 }
 
+# For other scripts, in the root of the checkout: puts Java 25 and Maven 3.10 on the PATH. The launcher installs them.
+provide_build_tools() {
+    JAVA_HOME=$(fuse/bin/jpmxcfs --find-jdk) || return
+    export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
+    provide_maven
+}
+
 # Java reads the path of the checkout by the locale, and the user's locale may not be installed.
 run_maven() {
     (cd "$root" && export JAVA_HOME=$java_home LC_ALL=C.UTF-8 && provide_maven && mvn -B "$@") 2>&1 </dev/null
@@ -215,7 +231,7 @@ prepare() {
         program=javac
     fi
     install_missing "$program" "$@"
-    find_java "$program" || die "no Java 17 or newer was found after the installation: set JAVA_HOME"
+    find_java "$program" || die "no Java 25 or newer was found after the installation: set JAVA_HOME"
     [[ $program == java || ${1:-} == test ]] || build
 }
 
