@@ -4,39 +4,61 @@
 # The launcher sets the variables that are not set here.
 # shellcheck disable=SC2154
 
-# Makes the archive by starting, using and stopping a daemon in a scratch directory, unless another process has done it.
-# It takes some seconds of CPU: who calls this gives it a low priority and does not wait.
-make_class_archive() {
+# Makes the archives of the engine, the history process and `undo`, unless another process has done it. Each takes some
+# seconds of CPU: who calls this gives it a low priority and does not wait.
+make_class_archives() {
     local lock
     choose_class_archive
     # Whoever can open the file can lock it.
     (umask 077 && : >>"$archives/classes-training.lock")
     exec {lock}>>"$archives/classes-training.lock"
-    if flock -w 60 "$lock" && ! has_class_archive; then
-        make_missing_archive
-    fi
-    exec {lock}>&-
+    flock -w 60 "$lock" || return 0
+    delete_archives_of_other_builds
+    scratch=$(mktemp -d "${TMPDIR:-/tmp}/jpmxcfs.XXXXXX")
+    trap clean_up_training EXIT
+    for engine in "$engine" history undo; do
+        has_intact_class_archive || make_missing_archive
+    done
 }
 
-make_missing_archive() {
-    local scratch
-    read_archive_key
-    scratch=$(mktemp -d "${TMPDIR:-/tmp}/jpmxcfs.XXXXXX")
-    mkdir "$scratch/mount"
-    (train "$scratch") || true
-    # Nothing may come back of a package that was removed meanwhile.
-    if [[ -f $app/jpmxcfs.jar ]]; then
-        rm -f "$archive.key" "$archive.failed"
-        if [[ -s $scratch/archive ]]; then
-            mv -f "$scratch/archive" "$archive"
-            printf '%s' "$archive_key" >"$archive.key"
-        else
-            printf '%s' "$archive_key" >"$archive.failed"
-        fi
-    fi
-    mountpoint -q "$scratch/mount" || rm -rf "$scratch"
+# The first line of a key is the ID of its build.
+delete_archives_of_other_builds() {
+    local file
+    read_build_id
+    for file in "$archives"/classes-[0-9]*; do
+        [[ $file =~ .*/classes-[^.]*\.[a-z]+ ]] || continue
+        grep -qsxF -- "$build_id" "${BASH_REMATCH[0]}".{key,failed} || rm -f -- "$file"
+    done
+}
+
+# Java writes other files beside an archive while it makes it.
+clean_up_training() {
+    rm -f -- "$archive".new*
+    rm -rf --one-file-system -- "$scratch" 2>/dev/null || true # a mount may have stayed
     [[ -z ${root:-} ]] || give_to_owner
-    [[ -r $archive.key || ! -f $app/jpmxcfs.jar ]] || die "no archive of classes could be made with $java_home; all works without, starts take longer"
+}
+
+# Makes the archive by starting, using and stopping a daemon. Nothing is synced: the checksum reveals a torn file.
+make_missing_archive() {
+    local effect='all works without, starts take longer'
+    rm -f -- "$archive" "$archive".*
+    has_space_for_archive || die "no archive of classes is made while $archives has less than 512 MiB free; $effect"
+    read_archive_key
+    mkdir -p "$scratch/$engine/mount"
+    (train "$scratch/$engine") || true
+    # Nothing may come back of a package that was removed meanwhile.
+    [[ -f $app/jpmxcfs.jar ]] || exit 0
+    if ! install_archive 2>/dev/null; then
+        rm -f -- "$archive" "$archive".*
+        { printf '%s' "$archive_key" >"$archive.failed"; } 2>/dev/null || true # the disk may be full
+        die "no archive of classes could be made with $java_home; $effect"
+    fi
+    rm -f -- "$archive".new*
+}
+
+install_archive() {
+    [[ -s $archive.new ]] && cksum <"$archive.new" >"$archive.sum" && mv -f -- "$archive.new" "$archive" &&
+        printf '%s' "$archive_key" >"$archive.key"
 }
 
 # One life of a daemon in the directory $1; Java writes the archive when it ends. It must not meet the cluster that this
@@ -59,10 +81,11 @@ train() {
     if [[ $engine == history || $engine == undo ]]; then
         ordering=local
         engine=local set_java_command daemon
+        choose_class_archive
     else
-        set_java_command daemon "$make_archive$1/archive" -Xlog:disable
+        set_java_command daemon -XX:AOTCacheOutput="$archive.new" -Xlog:disable
     fi
-    [[ $engine != history ]] || export JPMXCFS_MAKE_ARCHIVE=$make_archive$1/history-archive
+    [[ $engine != history ]] || export JPMXCFS_MAKE_ARCHIVE=-XX:AOTCacheOutput=$archive.new-history
     env -u NOTIFY_SOCKET timeout -k 5 1200 "${apart[@]}" "${java_command[@]}" mount "$1/mount" --data-dir="$1/data" \
         --run-dir="$1/run" --engine="$ordering" --corosync-conf="$conf" --node=scratch --group=root \
         --ipc-service="jpmxcfs-$$" --foreground </dev/null >/dev/null 2>&1 &
@@ -110,7 +133,7 @@ use_history_once() {
     while kill -0 "$pid"; do
         sleep 0.1
     done
-    mv "$1/history-archive" "$1/archive" # before the next process can write it
+    mv "$archive.new-history" "$archive.new" # before the next process can write it
 }
 
 # Edits a guest of the daemon in the directory $1, and takes that back. The undo writes the archive when it ends.
@@ -123,7 +146,7 @@ undo_once() {
         mv "$guest.tmp.1" "$guest"
     done
     change=$(grep -o '"appliedIndex":[0-9]*' "$1/mount/.jpmxcfs" | head -n 1)
-    set_java_command undo "$make_archive$1/archive" -Xlog:disable
+    set_java_command undo -XX:AOTCacheOutput="$archive.new" -Xlog:disable
     timeout -k 5 1200 "${java_command[@]}" undo "${change##*:}" --yes --mount="$1/mount"
 }
 

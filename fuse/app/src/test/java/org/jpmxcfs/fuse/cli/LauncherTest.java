@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The launcher in an installed layout, with a script in the place of Java. */
 class LauncherTest {
     private static final int SECONDS_MAX = 120;
-    private static final String MAKES = "-XX:ArchiveClassesAtExit=";
+    private static final String MAKES = "-XX:AOTCacheOutput=";
     private static final String MAKE =
             "for word in $*; do case $word in " + MAKES + "*) echo >${word#*=};; esac; done;";
     private static final int OTHER_USER = 65534;
@@ -71,7 +71,8 @@ class LauncherTest {
         Files.writeString(dir.resolve("share/version"), "1.0.0+x\n");
         Files.createDirectories(dir.resolve("java/bin"));
         crashes = Files.createDirectories(dir.resolve("tmp"));
-        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"25.0.3\"\n");
+        setFreeMebibytes(512);
     }
 
     /** After a mount, a background job of the launcher still writes to the test directory. */
@@ -442,7 +443,7 @@ class LauncherTest {
     void shouldPassOverAJavaThatIsTooOld() throws Exception {
         // given
         java("echo this one is too old");
-        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"11.0.2\"\n");
+        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"21.0.8\"\n");
 
         // when
         CommandRun run = launch("history");
@@ -452,12 +453,34 @@ class LauncherTest {
         assertEquals(1, run.status());
     }
 
+    /** Only root's mount namespace can hide the machine's own Java. */
+    @Test
+    @NeedsRoot
+    void shouldFallBackOnTheJavaThatHasInstalledACopy() throws Exception {
+        // given
+        java(SAY);
+        Files.createSymbolicLink(dir.resolve("path/java"), dir.resolve("path/df"));
+        String launch =
+                "unshare --mount sh -c 'mount -t tmpfs none /usr/lib/jvm 2>/dev/null;"
+                        + " exec env -i PATH=%s/path:/usr/bin JPMXCFS_CRASH_DIR=%s %1$s/share/jpmxcfs undo'"
+                                .formatted(dir, crashes);
+
+        // when
+        String without = bash(launch);
+        Files.createSymbolicLink(dir.resolve("share/java"), dir.resolve("java"));
+        String linked = bash(launch);
+
+        // then
+        assertTrue(without.matches("jpmxcfs: no Java 25 .*openjdk-25-jre-headless.*"), without);
+        assertTrue(linked.endsWith("\nundo"), linked);
+    }
+
     @Test
     void shouldUseTheArchiveOfClassesOfThisBuildWhateverTheDatesAre() throws Exception {
         // given
         java(MAKE + SAY);
         launch("--make-class-archive");
-        Path archive = dir.resolve("share/classes-17.jsa");
+        Path archive = dir.resolve("share/classes-25.aot");
         Files.setLastModifiedTime(archive, FileTime.from(Instant.EPOCH));
 
         // when
@@ -466,7 +489,7 @@ class LauncherTest {
         CommandRun other = launch("history");
 
         // then
-        String uses = "-XX:SharedArchiveFile=" + archive;
+        String uses = "-XX:AOTCache=" + archive;
         assertTrue(same.out().contains(uses), same.out());
         assertFalse(other.out().contains(uses), other.out());
     }
@@ -477,10 +500,10 @@ class LauncherTest {
         java(MAKE + SAY);
         launch("--make-class-archive", "--local");
         CommandRun without = launch("undo");
-        for (String ending : List.of(".jsa", ".jsa.key")) {
+        for (String ending : List.of(".aot", ".aot.key", ".aot.sum")) {
             Files.copy(
-                    dir.resolve("share/classes-17" + ending),
-                    dir.resolve("share/classes-17-undo" + ending));
+                    dir.resolve("share/classes-25" + ending),
+                    dir.resolve("share/classes-25-undo" + ending));
         }
 
         // when
@@ -488,18 +511,17 @@ class LauncherTest {
         CommandRun other = launch("query");
 
         // then
-        assertTrue(without.out().contains("classes-17.jsa"), without.out());
-        assertTrue(undo.out().contains("classes-17-undo.jsa"), undo.out());
-        assertTrue(other.out().contains("classes-17.jsa"), other.out());
+        assertTrue(without.out().contains("classes-25.aot"), without.out());
+        assertTrue(undo.out().contains("classes-25-undo.aot"), undo.out());
+        assertTrue(other.out().contains("classes-25.aot"), other.out());
     }
 
     /** With such code, Java dies of SIGILL after a move to an older processor. */
     @Test
-    void shouldNeitherStoreNorLoadMachineCodeInTheCacheOfJava25() throws Exception {
+    void shouldNeitherStoreNorLoadMachineCodeInTheArchiveOfClasses() throws Exception {
         // given
-        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"25.0.3\"\n");
         Path calls = dir.resolve("calls");
-        java(MAKE.replace(MAKES, "-XX:AOTCacheOutput=") + "echo \"$*\" >>" + calls);
+        java(MAKE + "echo \"$*\" >>" + calls);
 
         // when
         launch("--make-class-archive", "--local");
@@ -569,9 +591,9 @@ class LauncherTest {
         CommandRun alone = launch("mount", "--foreground", data, "--local");
 
         // then
-        String uses = "-XX:SharedArchiveFile=" + dir.resolve("share/classes-17-netty.jsa");
+        String uses = "-XX:AOTCache=" + dir.resolve("share/classes-25-netty.aot");
         assertTrue(member.out().contains(uses), member.out());
-        assertFalse(alone.out().contains("-XX:SharedArchiveFile="), alone.out());
+        assertFalse(alone.out().contains("-XX:AOTCache="), alone.out());
     }
 
     @Test
@@ -588,9 +610,9 @@ class LauncherTest {
         CommandRun second = launch("mount", "--foreground", data);
 
         // then
-        String uses = "-XX:SharedArchiveFile=" + dir.resolve("share/classes-17");
-        assertTrue(first.out().contains(uses + ".jsa"), first.out());
-        assertTrue(second.out().contains(uses + "-netty.jsa"), second.out());
+        String uses = "-XX:AOTCache=" + dir.resolve("share/classes-25");
+        assertTrue(first.out().contains(uses + ".aot"), first.out());
+        assertTrue(second.out().contains(uses + "-netty.aot"), second.out());
     }
 
     @Test
@@ -610,17 +632,96 @@ class LauncherTest {
     }
 
     @Test
-    void shouldSayInOneLineThatNoArchiveOfClassesCanBeMadeAndLeaveNothing() throws Exception {
+    void shouldStartWithoutADamagedArchiveOfClassesAndReplaceIt() throws Exception {
         // given
-        java("exit 1");
+        java(MAKE + SAY);
+        launch("--make-class-archive", "--local");
+        Path archive = dir.resolve("share/classes-25.aot");
+        Files.write(archive, new byte[] {0});
 
         // when
-        CommandRun run = launch("--make-class-archive");
+        CommandRun damaged = launch("mount", "--foreground", "--local");
+        launch("--make-class-archive", "--local");
+        CommandRun replaced = launch("mount", "--foreground", "--local");
+
+        // then
+        assertFalse(damaged.out().contains("-XX:AOTCache="), damaged::toString);
+        assertTrue(damaged.err().contains(archive + " was damaged"), damaged::toString);
+        assertTrue(replaced.out().contains("-XX:AOTCache=" + archive), replaced::toString);
+        assertEquals("", replaced.err());
+    }
+
+    @Test
+    @NeedsRoot
+    void shouldReplaceADamagedArchiveOfClassesBehindTheStartOfADaemon() throws Exception {
+        // given
+        Prerequisites.requireFuse(); // archives are made with a mount
+        java(MAKE + "echo 'mounted on /mnt/pve'");
+        launch("--make-class-archive", "--local");
+        Path archive = dir.resolve("share/classes-25.aot");
+        Files.write(archive, new byte[] {0});
+
+        // when
+        launch("mount", "--local");
+
+        // then
+        awaitFile(dir.resolve("share/classes-25.aot.key"));
+        assertEquals("\n", Files.readString(archive));
+    }
+
+    @Test
+    void shouldDeleteTheArchivesOfOtherBuildsButMakeNoneOnANearlyFullDisk() throws Exception {
+        // given
+        java(MAKE);
+        launch("--make-class-archive", "--local");
+        Files.createFile(dir.resolve("share/classes-21-netty.jsa"));
+        Files.writeString(dir.resolve("share/build-id"), "another\n");
+        setFreeMebibytes(511);
+
+        // when
+        CommandRun run = launch("--make-class-archive", "--local");
+
+        // then
+        assertEquals(1, run.status());
+        assertTrue(run.err().contains("less than 512 MiB free"), run::toString);
+        assertEquals(List.of(), archiveFiles());
+    }
+
+    @Test
+    void shouldLetNoCommandReportACrashInItsWorkingDirectory() throws Exception {
+        // given
+        java(SAY);
+        Path wanted = dir.resolve("crashes");
+
+        // when
+        crashes = wanted;
+        CommandRun usual = launch("undo");
+        crashes = dir.resolve("share/version/crashes");
+        CommandRun withoutDirectory = launch("undo");
+
+        // then
+        assertTrue(usual.out().contains("-XX:ErrorFile=" + wanted + "/"), usual::toString);
+        assertEquals(
+                PosixFilePermissions.fromString("rwx------"),
+                Files.getPosixFilePermissions(wanted));
+        assertTrue(
+                withoutDirectory.out().contains("-XX:ErrorFile=/dev/null\n"),
+                withoutDirectory::toString);
+    }
+
+    @Test
+    void shouldSayInOneLineThatNoArchiveOfClassesCanBeMadeAndLeaveNothing() throws Exception {
+        // given: Java leaves the file in which it has recorded the training
+        java(MAKE.replace("${word#*=}", "${word#*=}.config") + "exit 1");
+
+        // when
+        CommandRun run = launch("--make-class-archive", "--local");
 
         // then
         assertEquals(1, run.status());
         assertEquals(1, run.err().lines().count(), run.err());
         assertTrue(run.err().contains("all works without"), run.err());
+        assertEquals(List.of("classes-25.aot.failed"), archiveFiles());
         try (Stream<Path> left = Files.list(dir.resolve("tmp"))) {
             assertEquals(List.of(), left.toList());
         }
@@ -642,7 +743,7 @@ class LauncherTest {
 
         // when
         launch("mount");
-        Path failed = dir.resolve("share/classes-17.jsa.failed");
+        Path failed = dir.resolve("share/classes-25.aot.failed");
         awaitFile(failed);
         launch("mount");
         Files.writeString(dir.resolve("share/build-id"), "another\n");
@@ -715,12 +816,23 @@ class LauncherTest {
     void shouldAskForAJdkAndMavenOnlyToBuildOrTest() throws Exception {
         String withJre =
                 "unset JPMXCFS_BUILT; find_java() { [[ $1 == java ]]; }; command() { false; };"
+                        + " has_java_package() { true; };"
                         + " install_packages() { echo \"${@##*|}\"; exit; };";
-        String tools = "default-jdk-headless maven";
+        String tools = "openjdk-25-jdk-headless maven";
 
         assertEquals("", bash(withJre + "build_is_old() { false; }; prepare status"));
         assertEquals(tools, bash(withJre + "build_is_old() { false; }; prepare test"));
         assertEquals(tools, bash(withJre + "build_is_old() { true; }; prepare status"));
+    }
+
+    @Test
+    void shouldSayInOneLineWhatToInstallWhereAptHasNoJava25() throws Exception {
+        String said =
+                bash(
+                        "find_java() { false; }; has_java_package() { false; };"
+                                + " die() { echo \"$1\"; exit; }; prepare test");
+
+        assertTrue(said.matches("no JDK 25 or newer was found: install .*JAVA_HOME"), said);
     }
 
     /** Else the owner could not build any more. */
@@ -918,7 +1030,7 @@ class LauncherTest {
                     bin.resolve(script),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }
-        Path maven = Files.createDirectory(dir.resolve("path")).resolve("mvn");
+        Path maven = dir.resolve("path/mvn");
         Files.writeString(
                 maven,
                 "#!/bin/sh\nmkdir -p log/target fuse/app/target && echo >fuse/target/jpmxcfs/jpmxcfs.jar\n");
@@ -942,6 +1054,22 @@ class LauncherTest {
         assertTrue(
                 Polling.await(Duration.ofSeconds(SECONDS_MAX), () -> Files.exists(file)),
                 "not made: " + file);
+    }
+
+    /** Lets the launcher see this much free space on each disk. */
+    private void setFreeMebibytes(int free) throws IOException {
+        Path df = Files.createDirectories(dir.resolve("path")).resolve("df");
+        Files.writeString(df, "#!/bin/sh\necho Avail; echo " + free + "\n");
+        assertTrue(df.toFile().setExecutable(true));
+    }
+
+    /** The names of the archives of classes, and of the files that belong to them. */
+    private List<String> archiveFiles() throws IOException {
+        return filesBelow(dir.resolve("share")).stream()
+                .map(file -> file.getFileName().toString())
+                .filter(name -> name.matches("classes-\\d.*"))
+                .sorted()
+                .toList();
     }
 
     private void java(String script) throws IOException {

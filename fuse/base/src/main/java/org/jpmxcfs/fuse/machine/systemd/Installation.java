@@ -68,7 +68,7 @@ public record Installation(Path program) {
 
     /**
      * Replaces the files with those of an application, so that later builds of a checkout do not
-     * change a running service.
+     * change a running service. The link to this Java serves if the launcher finds no other one.
      */
     void copyFrom(Path application, Path launcher) throws IOException {
         Path directory = directory();
@@ -88,6 +88,7 @@ public record Installation(Path program) {
                 Files.copy(script, fresh.resolve("bin").resolve(script.getFileName()));
             }
         }
+        Files.createSymbolicLink(fresh.resolve("java"), Path.of(System.getProperty("java.home")));
         DurableFiles.syncAll(fresh);
         if (Libc.exchange(fresh, directory)) {
             FileTree.delete(fresh);

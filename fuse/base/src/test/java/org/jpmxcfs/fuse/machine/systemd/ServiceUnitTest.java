@@ -67,6 +67,7 @@ class ServiceUnitTest {
         Path program = copy.resolve("bin/jpmxcfs");
         assertEquals("first", Files.readString(copy.resolve("jpmxcfs.jar")));
         assertEquals("first", Files.readString(copy.resolve("version")));
+        assertTrue(Files.isExecutable(copy.resolve("java/bin/java")));
         Path file = root.resolve("etc/systemd/system/jpmxcfs.service");
         assertEquals(Optional.of(file), unit.file());
         assertTrue(Files.readString(file).contains("ExecStart=\"" + program + "\" mount"));
