@@ -108,10 +108,8 @@ final class FrameCodec {
 
     private static void encode(Frame frame, ByteBuffer out) {
         out.putInt(0);
-        if (frame instanceof Frame.Carried carried) {
-            MessageCodec.encode(carried.message(), out.put(CARRIED));
-        } else {
-            encodeFields(frame, out);
+        encodeFields(frame, out);
+        if (!(frame instanceof Frame.Carried)) { // a message has its own checksum
             int sum = LENGTH_BYTES + 1;
             out.putInt(sum, MessageCodec.crcOf(out, sum + Integer.BYTES, out.position()));
         }
@@ -119,31 +117,31 @@ final class FrameCodec {
     }
 
     private static void encodeFields(Frame frame, ByteBuffer out) {
-        if (frame instanceof Frame.Ping ping) {
-            begin(PING, out).putLong(ping.nanos());
-        } else if (frame instanceof Frame.Pong pong) {
-            begin(PONG, out).putLong(pong.nanos());
-        } else if (frame instanceof Frame.Value value) {
-            putBytes(Names.toBytes(value.key()), begin(VALUE, out));
-            putBytes(value.value(), out);
-        } else if (frame instanceof Frame.Hello hello) {
-            begin(HELLO, out).putLong(MAGIC).putShort((short) VERSION);
-            putText(hello.clusterId(), out).putInt(hello.nodeId());
-            putText(hello.name(), out).put((byte) hello.path());
-            out.putLong(hello.incarnation()).putInt(hello.port());
-        } else if (frame instanceof Frame.Welcome welcome) {
-            putText(welcome.clusterId(), begin(WELCOME, out)).putInt(welcome.nodeId());
-            putText(welcome.name(), out).putLong(welcome.incarnation());
-        } else if (frame instanceof Frame.Refused refused) {
-            putText(refused.text(), begin(REFUSED, out).put(refused.kind().code));
-        } else if (frame instanceof Frame.Enrol enrol) {
-            begin(ENROL, out).putLong(MAGIC).putShort((short) VERSION);
-            putBytes(enrol.request(), out);
-        } else if (frame instanceof Frame.Enrolled enrolled) {
-            putBytes(enrolled.answer(), begin(ENROLLED, out));
-        } else {
-            throw new IllegalArgumentException(
-                    "internal error: cannot encode a network frame of unknown type: " + frame);
+        switch (frame) {
+            case Frame.Carried carried -> MessageCodec.encode(carried.message(), out.put(CARRIED));
+            case Frame.Ping ping -> begin(PING, out).putLong(ping.nanos());
+            case Frame.Pong pong -> begin(PONG, out).putLong(pong.nanos());
+            case Frame.Value value -> {
+                putBytes(Names.toBytes(value.key()), begin(VALUE, out));
+                putBytes(value.value(), out);
+            }
+            case Frame.Hello hello -> {
+                begin(HELLO, out).putLong(MAGIC).putShort((short) VERSION);
+                putText(hello.clusterId(), out).putInt(hello.nodeId());
+                putText(hello.name(), out).put((byte) hello.path());
+                out.putLong(hello.incarnation()).putInt(hello.port());
+            }
+            case Frame.Welcome welcome -> {
+                putText(welcome.clusterId(), begin(WELCOME, out)).putInt(welcome.nodeId());
+                putText(welcome.name(), out).putLong(welcome.incarnation());
+            }
+            case Frame.Refused refused ->
+                    putText(refused.text(), begin(REFUSED, out).put(refused.kind().code));
+            case Frame.Enrol enrol -> {
+                begin(ENROL, out).putLong(MAGIC).putShort((short) VERSION);
+                putBytes(enrol.request(), out);
+            }
+            case Frame.Enrolled enrolled -> putBytes(enrolled.answer(), begin(ENROLLED, out));
         }
     }
 

@@ -482,11 +482,27 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     /** Whether the peer reads this message. An older version would close the connection. */
     boolean reads(Message message) {
-        return !isAboutSync(message) || knowsSyncs();
-    }
-
-    private static boolean isAboutSync(Message message) {
-        return message instanceof Message.SyncQuery || message instanceof Message.SyncReply;
+        return switch (message) {
+            case Message.Append _,
+                    Message.AppendReply _,
+                    Message.Committed _,
+                    Message.Forward _,
+                    Message.Heartbeat _,
+                    Message.HeartbeatReply _,
+                    Message.SnapshotChunk _,
+                    Message.SnapshotReply _,
+                    Message.VoteRequest _,
+                    Message.VoteReply _,
+                    Message.CampaignNow _,
+                    Message.AppliedQuery _,
+                    Message.AppliedReply _,
+                    Message.RelayQuery _,
+                    Message.RelayReply _,
+                    Message.Stopped _,
+                    Message.Reminder _ ->
+                    true;
+            case Message.SyncQuery _, Message.SyncReply _ -> knowsSyncs();
+        };
     }
 
     void markAsProbe() {
@@ -506,19 +522,29 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     /** Whether a message is small and must not wait behind others. */
     static boolean isUrgent(Message message) {
-        return message instanceof Message.Heartbeat
-                || message instanceof Message.HeartbeatReply
-                || message instanceof Message.VoteRequest
-                || message instanceof Message.VoteReply
-                || message instanceof Message.SnapshotReply
-                || message instanceof Message.AppliedQuery
-                || message instanceof Message.AppliedReply
-                || message instanceof Message.RelayQuery
-                || message instanceof Message.RelayReply
-                || message instanceof Message.Stopped
-                || isAboutSync(message)
-                || message instanceof Message.Reminder
-                || message instanceof Message.CampaignNow;
+        return switch (message) {
+            case Message.Append _,
+                    Message.AppendReply _,
+                    Message.Committed _,
+                    Message.Forward _,
+                    Message.SnapshotChunk _ ->
+                    false;
+            case Message.Heartbeat _,
+                    Message.HeartbeatReply _,
+                    Message.VoteRequest _,
+                    Message.VoteReply _,
+                    Message.SnapshotReply _,
+                    Message.AppliedQuery _,
+                    Message.AppliedReply _,
+                    Message.RelayQuery _,
+                    Message.RelayReply _,
+                    Message.Stopped _,
+                    Message.SyncQuery _,
+                    Message.SyncReply _,
+                    Message.Reminder _,
+                    Message.CampaignNow _ ->
+                    true;
+        };
     }
 
     /**
@@ -658,20 +684,25 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private void receive(Frame frame) {
         noteAlive();
         try {
-            if (frame instanceof Frame.Carried carried) {
-                links.listener.received(path.peer.member().id(), carried.message());
-            } else if (frame instanceof Frame.Value value) {
-                links.listener.published(path.peer.member().id(), value.key(), value.value());
-            } else if (frame instanceof Frame.Ping ping) {
-                answer(ping);
-            } else if (frame instanceof Frame.Pong pong) {
-                isPingPending = false;
-                hasPong = true;
-                exactAnsweredNanos = pong.nanos();
-                path.confirm(ownAddress(), from.getAddress());
-                path.peer.onRoundTrip(System.nanoTime() - pong.nanos());
-            } else {
-                misplaced(frame);
+            switch (frame) {
+                case Frame.Carried(Message message) ->
+                        links.listener.received(path.peer.member().id(), message);
+                case Frame.Value(String key, byte[] value) ->
+                        links.listener.published(path.peer.member().id(), key, value);
+                case Frame.Ping ping -> answer(ping);
+                case Frame.Pong(long nanos) -> {
+                    isPingPending = false;
+                    hasPong = true;
+                    exactAnsweredNanos = nanos;
+                    path.confirm(ownAddress(), from.getAddress());
+                    path.peer.onRoundTrip(System.nanoTime() - nanos);
+                }
+                case Frame.Hello _,
+                        Frame.Welcome _,
+                        Frame.Refused _,
+                        Frame.Enrol _,
+                        Frame.Enrolled _ ->
+                        misplaced(frame);
             }
         } catch (RuntimeException e) {
             String event = frame instanceof Frame.Value ? "a status value" : "a message";

@@ -489,17 +489,7 @@ final class Leader {
 
     // --- replies --------------------------------------------------------------------------------
 
-    void replied(int from, Message message, Step step) {
-        if (message instanceof Message.AppendReply reply) {
-            replied(from, reply, step);
-        } else if (message instanceof Message.HeartbeatReply reply) {
-            replied(from, reply, step);
-        } else if (message instanceof Message.SnapshotReply reply) {
-            replied(from, reply, step);
-        } // A refused vote says no more than its term.
-    }
-
-    private void replied(int from, Message.AppendReply reply, Step step) {
+    void replied(int from, Message.AppendReply reply, Step step) {
         Progress peer = heard(from, reply.incarnation(), reply.doubtful(), step);
         if (peer == null) {
             return;
@@ -531,7 +521,7 @@ final class Leader {
         }
     }
 
-    private void replied(int from, Message.HeartbeatReply reply, Step step) {
+    void replied(int from, Message.HeartbeatReply reply, Step step) {
         Progress peer = heard(from, reply.incarnation(), reply.doubtful(), step);
         if (peer == null) {
             return;
@@ -555,7 +545,7 @@ final class Leader {
         return index <= log.lastIndex();
     }
 
-    private void replied(int from, Message.SnapshotReply reply, Step step) {
+    void replied(int from, Message.SnapshotReply reply, Step step) {
         Progress peer = peers.get(from);
         // The reply does not say it: of another start than the last one, the worst is assumed.
         boolean isDoubtful =

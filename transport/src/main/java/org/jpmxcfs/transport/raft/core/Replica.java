@@ -194,37 +194,31 @@ public final class Replica {
     }
 
     private void handle(Input input, Step step) {
-        if (input instanceof Input.Received received) {
-            receive(received.from(), received.message(), step);
-        } else if (input instanceof Input.Replied replied) {
-            replied.replies().forEach(reply -> receive(reply.from(), reply.message(), step));
-        } else if (input instanceof Input.Connected connected) {
-            submissions.connected(connected.node());
-            leader.connected(connected.node(), step.nowNanos);
-        } else if (input instanceof Input.Submitted submitted) {
-            submissions.take(submitted.submissions(), step);
-        } else if (input instanceof Input.AwaitApplied await) {
-            receipts.await(await, steppedAtNanos);
-        } else if (input instanceof Input.SyncWanted) {
-            majoritySync.want(log.deliveredIndex());
-        } else if (input instanceof Input.Stored stored) {
-            stored(stored.stepCount(), step);
-        } else if (input instanceof Input.Persisted persisted) {
-            log.persisted(persisted.ticket());
-            follower.persisted(step);
-        } else if (input instanceof Input.Wanted wanted) {
-            reconfiguration.setWanted(wanted.members());
-        } else if (input instanceof Input.TransferLeadership) {
-            leader.beginTransfer(step.nowNanos);
-        } else if (input instanceof Input.SnapshotTaken taken) {
-            snapshotSender.taken(taken);
-        } else if (input instanceof Input.SnapshotFailed) {
-            snapshotSender.failed();
-        } else if (input instanceof Input.SnapshotInstalled installed) {
-            follower.installed(installed.mark(), installed.usable(), step);
-        } else if (input instanceof Input.DropAllowed allowed) {
-            dropUpTo(allowed.index(), step);
-        } // A tick has no further content: each step checks the time.
+        switch (input) {
+            case Input.Received(int from, Message message) -> receive(from, message, step);
+            case Input.Replied(List<Input.Received> replies) ->
+                    replies.forEach(reply -> receive(reply.from(), reply.message(), step));
+            case Input.Submitted submitted -> submissions.take(submitted.submissions(), step);
+            case Input.Stored(int stepCount) -> stored(stepCount, step);
+            case Input.Persisted(long ticket) -> {
+                log.persisted(ticket);
+                follower.persisted(step);
+            }
+            case Input.Tick _ -> {} // each step checks the time
+            case Input.Connected(int node) -> {
+                submissions.connected(node);
+                leader.connected(node, step.nowNanos);
+            }
+            case Input.AwaitApplied await -> receipts.await(await, steppedAtNanos);
+            case Input.SyncWanted _ -> majoritySync.want(log.deliveredIndex());
+            case Input.Wanted(List<Member> members) -> reconfiguration.setWanted(members);
+            case Input.TransferLeadership _ -> leader.beginTransfer(step.nowNanos);
+            case Input.SnapshotTaken taken -> snapshotSender.taken(taken);
+            case Input.SnapshotFailed _ -> snapshotSender.failed();
+            case Input.SnapshotInstalled(SnapshotMetadata mark, boolean usable) ->
+                    follower.installed(mark, usable, step);
+            case Input.DropAllowed(long index) -> dropUpTo(index, step);
+        }
     }
 
     /**
@@ -355,62 +349,81 @@ public final class Replica {
     }
 
     private void receive(int from, Message message, Step step) {
-        if (message instanceof Message.AppliedQuery query) {
-            receipts.asked(from, query, isQuorate(), step);
-        } else if (message instanceof Message.AppliedReply reply) {
-            receipts.confirm(from, reply.index());
-        } else if (message instanceof Message.RelayQuery query) {
-            receipts.relay(from, query, step);
-        } else if (message instanceof Message.RelayReply reply) {
-            receipts.confirm(reply.node(), reply.index());
-        } else if (message instanceof Message.SyncQuery query) {
-            majoritySync.asked(from, query, step);
-        } else if (message instanceof Message.SyncReply reply) {
-            majoritySync.replied(from, reply);
-        } else if (message instanceof Message.Stopped stop) {
-            leader.stopped(from, stop);
-        } else if (!(message instanceof Message.Reminder)) { // only for RollbackEvidence
-            receiveOfRaft(from, message, step);
+        switch (message) {
+            case Message.Append append -> {
+                timeouts.received(message.term(), step.nowNanos);
+                follower.append(from, append, step);
+            }
+            case Message.AppendReply reply -> {
+                if (acceptReply(from, reply, step)) {
+                    leader.replied(from, reply, step);
+                }
+            }
+            case Message.Committed committed -> {
+                timeouts.received(message.term(), step.nowNanos);
+                follower.committed(from, committed, step);
+            }
+            case Message.Forward forward -> {
+                timeouts.received(message.term(), step.nowNanos);
+                boolean isMember = log.membership().find(from) != null;
+                if (isLeaderOf(message.term()) && isMember && !leader.isTransferring()) {
+                    submissions.order(from, forward.requests(), step);
+                }
+            }
+            case Message.Heartbeat heartbeat -> {
+                timeouts.received(message.term(), step.nowNanos);
+                follower.heartbeat(from, heartbeat, step);
+            }
+            case Message.HeartbeatReply reply -> {
+                if (acceptReply(from, reply, step)) {
+                    leader.replied(from, reply, step);
+                }
+            }
+            case Message.SnapshotChunk chunk -> {
+                timeouts.received(message.term(), step.nowNanos);
+                follower.snapshotChunk(from, chunk, step);
+            }
+            case Message.SnapshotReply reply -> {
+                if (acceptReply(from, reply, step)) {
+                    leader.replied(from, reply, step);
+                }
+            }
+            case Message.CampaignNow _ -> {
+                timeouts.received(message.term(), step.nowNanos);
+                boolean isFromLeader =
+                        message.term() == termState.term() && from == termState.leader();
+                if (isFromLeader && log.membership().isVoter(termState.self())) {
+                    termState.beginElection(true, step);
+                }
+            }
+            case Message.VoteRequest request -> termState.voteRequested(from, request, step);
+            case Message.VoteReply reply -> {
+                if (termState.voteReceived(from, reply, step)) {
+                    lead(step);
+                } else if (!reply.granted()) {
+                    termState.enterIfNewer(reply.term(), step);
+                }
+            }
+            case Message.AppliedQuery query -> receipts.asked(from, query, isQuorate(), step);
+            case Message.AppliedReply(_, long index) -> receipts.confirm(from, index);
+            case Message.RelayQuery query -> receipts.relay(from, query, step);
+            case Message.RelayReply(_, int node, long index) -> receipts.confirm(node, index);
+            case Message.SyncQuery query -> majoritySync.asked(from, query, step);
+            case Message.SyncReply reply -> majoritySync.replied(from, reply);
+            case Message.Stopped stop -> leader.stopped(from, stop);
+            case Message.Reminder _ -> {} // only for RollbackEvidence
         }
     }
 
-    private void receiveOfRaft(int from, Message message, Step step) {
-        if (!(message instanceof Message.VoteRequest || message instanceof Message.VoteReply)) {
-            timeouts.received(message.term(), step.nowNanos);
+    /** Notes a follower's reply and its term; returns whether this replica leads that term. */
+    private boolean acceptReply(int from, Message reply, Step step) {
+        timeouts.received(reply.term(), step.nowNanos);
+        termState.enterIfNewer(reply.term(), step);
+        if (!isLeaderOf(reply.term())) {
+            return false;
         }
-        if (message instanceof Message.Append append) {
-            follower.append(from, append, step);
-        } else if (message instanceof Message.Heartbeat heartbeat) {
-            follower.heartbeat(from, heartbeat, step);
-        } else if (message instanceof Message.Committed committed) {
-            follower.committed(from, committed, step);
-        } else if (message instanceof Message.SnapshotChunk chunk) {
-            follower.snapshotChunk(from, chunk, step);
-        } else if (message instanceof Message.VoteRequest request) {
-            termState.voteRequested(from, request, step);
-        } else if (message instanceof Message.Forward forward) {
-            boolean isMember = log.membership().find(from) != null;
-            if (isLeaderOf(message.term()) && isMember && !leader.isTransferring()) {
-                submissions.order(from, forward.requests(), step);
-            }
-        } else if (message instanceof Message.CampaignNow) {
-            boolean isFromLeader = message.term() == termState.term() && from == termState.leader();
-            if (isFromLeader && log.membership().isVoter(termState.self())) {
-                termState.beginElection(true, step);
-            }
-        } else if (message instanceof Message.VoteReply reply) {
-            if (termState.voteReceived(from, reply, step)) {
-                lead(step);
-            } else if (!reply.granted()) {
-                termState.enterIfNewer(reply.term(), step);
-            }
-        } else {
-            termState.enterIfNewer(message.term(), step);
-            if (isLeaderOf(message.term())) {
-                contact.answered(from);
-                leader.replied(from, message, step);
-            }
-        }
+        contact.answered(from);
+        return true;
     }
 
     private boolean isLeaderOf(long term) {

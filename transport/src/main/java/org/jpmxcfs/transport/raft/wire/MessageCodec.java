@@ -68,59 +68,59 @@ public final class MessageCodec {
     }
 
     private static void encodeFields(Message message, ByteBuffer out) {
-        if (message instanceof Message.Append m) {
-            begin(APPEND, m, out).putLong(m.prevIndex()).putLong(m.prevTerm());
-            out.putLong(m.committed()).putLong(m.lastIndex()).putLong(m.echo());
-            putEntries(m.entries(), out.putLong(m.stored()));
-        } else if (message instanceof Message.AppendReply m) {
-            putTruth(m.accepted(), begin(APPEND_REPLY, m, out));
-            out.putLong(m.prevIndex()).putLong(m.index()).putLong(m.indexTerm());
-            putTruth(m.doubtful(), out.putLong(m.incarnation())).putLong(m.committed());
-        } else if (message instanceof Message.Committed m) {
-            begin(COMMITTED, m, out).putLong(m.committed());
-        } else if (message instanceof Message.Forward m) {
-            putRequests(m.requests(), begin(FORWARD, m, out));
-        } else if (message instanceof Message.Heartbeat m) {
-            begin(HEARTBEAT, m, out).putLong(m.committed()).putLong(m.lastIndex());
-            out.putLong(m.echo());
-        } else if (message instanceof Message.HeartbeatReply m) {
-            begin(HEARTBEAT_REPLY, m, out).putLong(m.index()).putLong(m.incarnation());
-            putTruth(m.doubtful(), out);
-        } else if (message instanceof Message.SnapshotChunk m) {
-            begin(SNAPSHOT_CHUNK, m, out).putLong(m.mark().index()).putLong(m.mark().term());
-            MutationCodec.encodeMembers(m.mark().members(), out);
-            out.putLong(m.totalBytes()).putInt(m.digest().length).put(m.digest());
-            out.putLong(m.offset()).putInt(m.bytes().length).put(m.bytes());
-        } else if (message instanceof Message.SnapshotReply m) {
-            begin(SNAPSHOT_REPLY, m, out).putLong(m.markIndex()).putLong(m.receivedBytes());
-            putTruth(m.installed(), out).putLong(m.incarnation());
-        } else if (message instanceof Message.VoteRequest m) {
-            begin(VOTE_REQUEST, m, out).putLong(m.lastIndex()).putLong(m.lastTerm());
-            putTruth(m.ordered(), putTruth(m.preVote(), out));
-        } else if (message instanceof Message.VoteReply m) {
-            putTruth(m.preVote(), begin(VOTE_REPLY, m, out));
-            putTruth(m.doubtful(), putTruth(m.granted(), out));
-        } else if (message instanceof Message.CampaignNow m) {
-            begin(CAMPAIGN_NOW, m, out);
-        } else if (message instanceof Message.AppliedQuery m) {
-            begin(APPLIED_QUERY, m, out).putLong(m.index());
-        } else if (message instanceof Message.AppliedReply m) {
-            begin(APPLIED_REPLY, m, out).putLong(m.index());
-        } else if (message instanceof Message.RelayQuery m) {
-            begin(RELAY_QUERY, m, out).putInt(m.node()).putLong(m.index());
-        } else if (message instanceof Message.RelayReply m) {
-            begin(RELAY_REPLY, m, out).putInt(m.node()).putLong(m.index());
-        } else if (message instanceof Message.Stopped m) {
-            begin(STOPPED, m, out).putLong(m.incarnation());
-        } else if (message instanceof Message.Reminder m) {
-            begin(REMINDER, m, out).putLong(m.incarnation()).putLong(m.index());
-        } else if (message instanceof Message.SyncQuery m) {
-            putTruth(m.ofMajority(), begin(SYNC_QUERY, m, out).putLong(m.index()));
-        } else if (message instanceof Message.SyncReply m) {
-            putTruth(m.ofMajority(), begin(SYNC_REPLY, m, out).putLong(m.index()));
-        } else {
-            throw new IllegalArgumentException(
-                    "internal error: cannot encode a Raft message of unknown type: " + message);
+        switch (message) {
+            case Message.Append m -> {
+                begin(APPEND, m, out).putLong(m.prevIndex()).putLong(m.prevTerm());
+                out.putLong(m.committed()).putLong(m.lastIndex()).putLong(m.echo());
+                putEntries(m.entries(), out.putLong(m.stored()));
+            }
+            case Message.AppendReply m -> {
+                putTruth(m.accepted(), begin(APPEND_REPLY, m, out));
+                out.putLong(m.prevIndex()).putLong(m.index()).putLong(m.indexTerm());
+                putTruth(m.doubtful(), out.putLong(m.incarnation())).putLong(m.committed());
+            }
+            case Message.Committed m -> begin(COMMITTED, m, out).putLong(m.committed());
+            case Message.Forward m -> putRequests(m.requests(), begin(FORWARD, m, out));
+            case Message.Heartbeat m -> {
+                begin(HEARTBEAT, m, out).putLong(m.committed()).putLong(m.lastIndex());
+                out.putLong(m.echo());
+            }
+            case Message.HeartbeatReply m -> {
+                begin(HEARTBEAT_REPLY, m, out).putLong(m.index()).putLong(m.incarnation());
+                putTruth(m.doubtful(), out);
+            }
+            case Message.SnapshotChunk m -> {
+                begin(SNAPSHOT_CHUNK, m, out).putLong(m.mark().index()).putLong(m.mark().term());
+                MutationCodec.encodeMembers(m.mark().members(), out);
+                out.putLong(m.totalBytes()).putInt(m.digest().length).put(m.digest());
+                out.putLong(m.offset()).putInt(m.bytes().length).put(m.bytes());
+            }
+            case Message.SnapshotReply m -> {
+                begin(SNAPSHOT_REPLY, m, out).putLong(m.markIndex()).putLong(m.receivedBytes());
+                putTruth(m.installed(), out).putLong(m.incarnation());
+            }
+            case Message.VoteRequest m -> {
+                begin(VOTE_REQUEST, m, out).putLong(m.lastIndex()).putLong(m.lastTerm());
+                putTruth(m.ordered(), putTruth(m.preVote(), out));
+            }
+            case Message.VoteReply m -> {
+                putTruth(m.preVote(), begin(VOTE_REPLY, m, out));
+                putTruth(m.doubtful(), putTruth(m.granted(), out));
+            }
+            case Message.CampaignNow m -> begin(CAMPAIGN_NOW, m, out);
+            case Message.AppliedQuery m -> begin(APPLIED_QUERY, m, out).putLong(m.index());
+            case Message.AppliedReply m -> begin(APPLIED_REPLY, m, out).putLong(m.index());
+            case Message.RelayQuery m ->
+                    begin(RELAY_QUERY, m, out).putInt(m.node()).putLong(m.index());
+            case Message.RelayReply m ->
+                    begin(RELAY_REPLY, m, out).putInt(m.node()).putLong(m.index());
+            case Message.Stopped m -> begin(STOPPED, m, out).putLong(m.incarnation());
+            case Message.Reminder m ->
+                    begin(REMINDER, m, out).putLong(m.incarnation()).putLong(m.index());
+            case Message.SyncQuery m ->
+                    putTruth(m.ofMajority(), begin(SYNC_QUERY, m, out).putLong(m.index()));
+            case Message.SyncReply m ->
+                    putTruth(m.ofMajority(), begin(SYNC_REPLY, m, out).putLong(m.index()));
         }
     }
 
