@@ -29,24 +29,19 @@ public sealed interface Mutation
 
     /** The same mutation, which addresses its files by other locations. */
     default Mutation relocated(UnaryOperator<Location> locations) {
-        if (this instanceof Create create) {
-            return new Create(locations.apply(create.at));
-        } else if (this instanceof MakeDirectory made) {
-            return new MakeDirectory(locations.apply(made.at));
-        } else if (this instanceof Write write) {
-            return new Write(locations.apply(write.at), write.offset, write.data);
-        } else if (this instanceof Truncate truncate) {
-            return new Truncate(locations.apply(truncate.at), truncate.size);
-        } else if (this instanceof Rename rename) {
-            return new Rename(locations.apply(rename.from), locations.apply(rename.to));
-        } else if (this instanceof Delete delete) {
-            return new Delete(locations.apply(delete.at));
-        } else if (this instanceof SetMtime set) {
-            return new SetMtime(locations.apply(set.at), set.mtime);
-        } else if (this instanceof Unlock unlock) {
-            return new Unlock(locations.apply(unlock.at), unlock.checksum);
-        }
-        return this; // it addresses none, or its rows have inodes of their own
+        return switch (this) {
+            case Write write -> new Write(locations.apply(write.at), write.offset, write.data);
+            case Create create -> new Create(locations.apply(create.at));
+            case Rename rename ->
+                    new Rename(locations.apply(rename.from), locations.apply(rename.to));
+            case Truncate truncate -> new Truncate(locations.apply(truncate.at), truncate.size);
+            case MakeDirectory made -> new MakeDirectory(locations.apply(made.at));
+            case Delete delete -> new Delete(locations.apply(delete.at));
+            case SetMtime set -> new SetMtime(locations.apply(set.at), set.mtime);
+            case Unlock unlock -> new Unlock(locations.apply(unlock.at), unlock.checksum);
+            case LogMessage _, TermOpened _, MembersChanged _, VerificationAsked _ -> this;
+            case Transfer _ -> this; // its rows have inodes of their own
+        };
     }
 
     record Create(Location at) implements Mutation {

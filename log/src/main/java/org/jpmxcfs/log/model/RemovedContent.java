@@ -41,13 +41,26 @@ public final class RemovedContent {
 
     /** The end of an encoded entry: a content, or the digest that ends a transfer. */
     public static byte[] contentOf(Entry entry) {
-        if (entry.mutation() instanceof Mutation.Write write) {
-            return write.data();
-        }
-        if (entry.mutation() instanceof Transfer.Row row) {
-            return row.data();
-        }
-        return entry.mutation() instanceof Transfer.Committed end ? end.digest() : NOTHING;
+        return switch (entry.mutation()) {
+            case Mutation.Write write -> write.data();
+            case Mutation.Create _,
+                    Mutation.Rename _,
+                    Mutation.Truncate _,
+                    Mutation.MakeDirectory _,
+                    Mutation.Delete _,
+                    Mutation.SetMtime _,
+                    Mutation.Unlock _,
+                    Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _,
+                    Transfer.Begun _,
+                    Transfer.CommonVersion _,
+                    Transfer.Dropped _ ->
+                    NOTHING;
+            case Transfer.Row row -> row.data();
+            case Transfer.Committed end -> end.digest();
+        };
     }
 
     /** An entry without its {@link #contentOf}; the same entry if it has none. */
@@ -67,20 +80,34 @@ public final class RemovedContent {
     }
 
     private static Mutation withContent(Mutation mutation, byte[] content) {
-        if (mutation instanceof Mutation.Write write) {
-            return new Mutation.Write(write.at(), write.offset(), content);
-        }
-        if (mutation instanceof Transfer.Row row) {
-            return new Transfer.Row(
-                    row.inode(),
-                    row.parent(),
-                    row.version(),
-                    row.writer(),
-                    row.mtime(),
-                    row.directory(),
-                    row.name(),
-                    content);
-        }
-        return new Transfer.Committed(content);
+        return switch (mutation) {
+            case Mutation.Write write -> new Mutation.Write(write.at(), write.offset(), content);
+            case Transfer.Row row ->
+                    new Transfer.Row(
+                            row.inode(),
+                            row.parent(),
+                            row.version(),
+                            row.writer(),
+                            row.mtime(),
+                            row.directory(),
+                            row.name(),
+                            content);
+            case Transfer.Committed _ -> new Transfer.Committed(content);
+            case Mutation.Create _,
+                    Mutation.Rename _,
+                    Mutation.Truncate _,
+                    Mutation.MakeDirectory _,
+                    Mutation.Delete _,
+                    Mutation.SetMtime _,
+                    Mutation.Unlock _,
+                    Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _,
+                    Transfer.Begun _,
+                    Transfer.CommonVersion _,
+                    Transfer.Dropped _ ->
+                    throw new IllegalArgumentException(mutation.kind() + " has no content");
+        };
     }
 }

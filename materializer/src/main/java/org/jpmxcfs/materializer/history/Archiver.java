@@ -138,12 +138,28 @@ public final class Archiver {
 
     /** Whether an entry is omitted whatever its outcome is. */
     private boolean isOmitted(Mutation mutation, List<String> paths, Tree tree) {
-        if (mutation instanceof Mutation.LogMessage line) {
+        return switch (mutation) {
+            case Mutation.Write _,
+                    Mutation.Create _,
+                    Mutation.Rename _,
+                    Mutation.Truncate _,
+                    Mutation.MakeDirectory _,
+                    Mutation.Delete _,
+                    Mutation.SetMtime _,
+                    Mutation.Unlock _ ->
+                    areEphemeral(mutation, paths, tree);
             // The first line of a node stays, because NodeNames reads the log.
-            return isRoutine.test(line)
-                    && tree.clusterLog().newest(ClusterLog.LINES_MAX).stream()
-                            .anyMatch(earlier -> earlier.node().equals(line.node()));
-        }
+            case Mutation.LogMessage line ->
+                    isRoutine.test(line)
+                            && tree.clusterLog().newest(ClusterLog.LINES_MAX).stream()
+                                    .anyMatch(earlier -> earlier.node().equals(line.node()));
+            case Mutation.TermOpened _, Mutation.MembersChanged _, Mutation.VerificationAsked _ ->
+                    true;
+            case Transfer _ -> false;
+        };
+    }
+
+    private static boolean areEphemeral(Mutation mutation, List<String> paths, Tree tree) {
         boolean hasDirectory = mutation instanceof Mutation.MakeDirectory;
         for (String path : paths) {
             Attributes node = tree.find(path);
@@ -154,7 +170,7 @@ public final class Archiver {
                 return false;
             }
         }
-        return !(mutation instanceof Transfer);
+        return true;
     }
 
     /**

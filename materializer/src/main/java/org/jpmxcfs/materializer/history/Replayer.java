@@ -184,11 +184,24 @@ public final class Replayer implements AutoCloseable {
 
     /** The paths that an entry names, refused or not: one, or both of a rename. */
     public static List<String> pathsOf(Entry entry, Tree tree) {
-        if (entry.mutation() instanceof Mutation.Rename rename) {
-            return List.of(path(rename.from(), tree), path(rename.to(), tree));
-        }
-        Location at = entry.mutation().at();
-        return at == null ? List.of() : List.of(path(at, tree));
+        return switch (entry.mutation()) {
+            case Mutation.Write _,
+                    Mutation.Create _,
+                    Mutation.Truncate _,
+                    Mutation.MakeDirectory _,
+                    Mutation.Delete _,
+                    Mutation.SetMtime _,
+                    Mutation.Unlock _ ->
+                    List.of(path(entry.mutation().at(), tree));
+            case Mutation.Rename(Location from, Location to) ->
+                    List.of(path(from, tree), path(to, tree));
+            case Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _,
+                    Transfer _ ->
+                    List.of();
+        };
     }
 
     private static String path(Location at, Tree tree) {

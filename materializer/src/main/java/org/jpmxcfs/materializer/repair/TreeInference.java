@@ -173,13 +173,28 @@ final class TreeInference {
     /** Takes the next entry after the gap. */
     void add(Entry entry) {
         Mutation mutation = entry.mutation();
-        if (mutation instanceof Transfer part) {
-            addPart(part);
-            return;
+        switch (mutation) {
+            case Mutation.Write _,
+                    Mutation.Create _,
+                    Mutation.Truncate _,
+                    Mutation.MakeDirectory _,
+                    Mutation.Delete _,
+                    Mutation.SetMtime _,
+                    Mutation.Unlock _ ->
+                    addChange(mutation.at(), entry);
+            case Mutation.Rename(Location from, _) -> addChange(from, entry);
+            case Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _ ->
+                    openTransfer.clear();
+            case Transfer part -> addPart(part);
         }
+    }
+
+    private void addChange(Location at, Entry entry) {
         openTransfer.clear();
-        Location at = mutation instanceof Mutation.Rename rename ? rename.from() : mutation.at();
-        if (at != null && !isRepeated(entry)) {
+        if (!isRepeated(entry)) {
             Optional<Usage> changed =
                     at.path().isEmpty() ? changeInode(at.base(), entry) : change(at, entry);
             changed.ifPresent(node -> addStep(node, entry));
@@ -228,30 +243,43 @@ final class TreeInference {
 
     /** Returns the node that a mutation changes; empty if it must have been refused. */
     private Optional<Usage> change(Location at, Entry entry) {
-        Mutation mutation = entry.mutation();
         String path = pathOf(at);
         Attributes lasting = anchor.find(path);
         if (lasting != null && lasting.equals(before.get(lasting.inode()))) {
             return Optional.empty();
         }
-        if (mutation instanceof Mutation.Create || mutation instanceof Mutation.MakeDirectory) {
-            boolean exists = byPath.getOrDefault(path, Optional.empty()).isPresent();
-            Usage created = new Usage();
-            created.creatingStep = stepCount + 1;
-            return exists ? Optional.empty() : Optional.of(place(created, path));
-        }
-        Optional<Usage> node = find(path);
-        if (node.isPresent() && mutation instanceof Mutation.Rename rename) {
-            remove(path);
-            String target = pathOf(rename.to());
-            if (!byPath.containsKey(target) && mayReplace(entry, target)) {
-                find(target);
+        return switch (entry.mutation()) {
+            case Mutation.Write _, Mutation.Truncate _, Mutation.SetMtime _ -> find(path);
+            case Mutation.Create _, Mutation.MakeDirectory _ -> {
+                boolean exists = byPath.getOrDefault(path, Optional.empty()).isPresent();
+                Usage created = new Usage();
+                created.creatingStep = stepCount + 1;
+                yield exists ? Optional.empty() : Optional.of(place(created, path));
             }
-            replace(target, node.get());
-        } else if (mutation instanceof Mutation.Delete || mutation instanceof Mutation.Unlock) {
-            remove(path);
-        }
-        return node;
+            case Mutation.Rename(_, Location to) -> {
+                Optional<Usage> node = find(path);
+                if (node.isPresent()) {
+                    remove(path);
+                    String target = pathOf(to);
+                    if (!byPath.containsKey(target) && mayReplace(entry, target)) {
+                        find(target);
+                    }
+                    replace(target, node.get());
+                }
+                yield node;
+            }
+            case Mutation.Delete _, Mutation.Unlock _ -> {
+                Optional<Usage> node = find(path);
+                remove(path);
+                yield node;
+            }
+            case Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _,
+                    Transfer _ ->
+                    throw new IllegalArgumentException("entry " + entry.index() + " has no path");
+        };
     }
 
     /**

@@ -169,12 +169,23 @@ public final class Tree {
     }
 
     private boolean isHeldBySeal(Mutation mutation) {
-        return mutation instanceof Mutation.Delete delete
-                ? !SEAL.equals(pathOf(delete.at()))
-                : !(mutation instanceof Mutation.LogMessage
-                        || mutation instanceof Mutation.TermOpened
-                        || mutation instanceof Mutation.MembersChanged
-                        || mutation instanceof Mutation.VerificationAsked);
+        return switch (mutation) {
+            case Mutation.Write _,
+                    Mutation.Create _,
+                    Mutation.Rename _,
+                    Mutation.Truncate _,
+                    Mutation.MakeDirectory _,
+                    Mutation.SetMtime _,
+                    Mutation.Unlock _,
+                    Transfer _ ->
+                    true;
+            case Mutation.Delete(Location at) -> !SEAL.equals(pathOf(at));
+            case Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _ ->
+                    false;
+        };
     }
 
     public boolean isSealed() {

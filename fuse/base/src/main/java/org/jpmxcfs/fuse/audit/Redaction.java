@@ -161,17 +161,36 @@ public record Redaction(
     }
 
     public boolean isIn(Entry entry) {
-        if (entry.mutation() instanceof Mutation.Write write) {
-            if (texts == null) { // an older version has not checked that seconds tell writes apart
-                return writes.contains(Write.of(entry, write));
+        return switch (entry.mutation()) {
+            case Mutation.Write write -> {
+                if (texts == null) { // an older version has not checked that seconds tell writes
+                    // apart
+                    yield writes.contains(Write.of(entry, write));
+                }
+                Write stored = Write.of(entry, write).comparedWith(entry);
+                yield writes.stream()
+                        .filter(one ->
+                                one.length() == stored.length()) // most differ, and it is fast
+                        .anyMatch(one -> one.comparedWith(entry).equals(stored));
             }
-            Write stored = Write.of(entry, write).comparedWith(entry);
-            return writes.stream()
-                    .filter(one -> one.length() == stored.length()) // most differ, and it is fast
-                    .anyMatch(one -> one.comparedWith(entry).equals(stored));
-        }
-        return entry.mutation() instanceof Transfer.Row row
-                && files.contains(new FileVersion(row.inode(), row.version()));
+            case Transfer.Row row -> files.contains(new FileVersion(row.inode(), row.version()));
+            case Mutation.Create _,
+                    Mutation.Rename _,
+                    Mutation.Truncate _,
+                    Mutation.MakeDirectory _,
+                    Mutation.Delete _,
+                    Mutation.SetMtime _,
+                    Mutation.Unlock _,
+                    Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _,
+                    Transfer.Begun _,
+                    Transfer.CommonVersion _,
+                    Transfer.Dropped _,
+                    Transfer.Committed _ ->
+                    false;
+        };
     }
 
     boolean isInVersion(long version) {

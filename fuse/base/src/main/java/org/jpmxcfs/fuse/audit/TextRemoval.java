@@ -17,6 +17,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedText;
+import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.views.LogLine;
 
@@ -111,18 +112,34 @@ public final class TextRemoval {
     public Entry from(Entry entry) {
         Author by = entry.by();
         String request = from(by.pid(), entry.timeMillis(), by.apiRequest());
-        Mutation mutation = entry.mutation();
-        if (mutation instanceof LogMessage line) {
-            String text = fromLine(line.pid(), entry.timeSeconds(), line.tag(), line.text());
-            mutation =
-                    new LogMessage(
-                            line.priority(),
-                            line.pid(),
-                            line.node(),
-                            line.user(),
-                            line.tag(),
-                            text);
-        }
+        Mutation mutation =
+                switch (entry.mutation()) {
+                    case LogMessage line ->
+                            new LogMessage(
+                                    line.priority(),
+                                    line.pid(),
+                                    line.node(),
+                                    line.user(),
+                                    line.tag(),
+                                    fromLine(
+                                            line.pid(),
+                                            entry.timeSeconds(),
+                                            line.tag(),
+                                            line.text()));
+                    case Mutation.Write _,
+                            Mutation.Create _,
+                            Mutation.Rename _,
+                            Mutation.Truncate _,
+                            Mutation.MakeDirectory _,
+                            Mutation.Delete _,
+                            Mutation.SetMtime _,
+                            Mutation.Unlock _,
+                            Mutation.TermOpened _,
+                            Mutation.MembersChanged _,
+                            Mutation.VerificationAsked _,
+                            Transfer _ ->
+                            entry.mutation();
+                };
         if (request.equals(by.apiRequest()) && mutation.equals(entry.mutation())) {
             return entry;
         }

@@ -73,15 +73,24 @@ public final class PipelinedArbiter implements Arbiter {
         } else if (changesContent(request) && isPending(renamed, decided)) {
             decided = request;
         }
-        if (changesContent(decided)) {
-            record(written, decided.at());
-        } else if (decided instanceof Mutation.Rename rename) {
-            record(renamed, rename.from());
-            record(renamed, rename.to());
-        } else if (decided instanceof Mutation.Delete delete) {
-            record(renamed, delete.at());
-        } else if (decided instanceof Transfer) {
-            anyPathIndex = nextIndex();
+        switch (decided) {
+            case Mutation.Write _, Mutation.Truncate _ -> record(written, decided.at());
+            case Mutation.Rename(Location from, Location to) -> {
+                record(renamed, from);
+                record(renamed, to);
+            }
+            case Mutation.Delete(Location at) -> record(renamed, at);
+            case Mutation.Create _,
+                    Mutation.MakeDirectory _,
+                    Mutation.SetMtime _,
+                    Mutation.Unlock _,
+                    Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _ -> {
+                // They neither change an existing file nor take it from its path.
+            }
+            case Transfer _ -> anyPathIndex = nextIndex();
         }
         return decided;
     }

@@ -20,6 +20,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.materializer.tree.Tree;
 
@@ -51,23 +52,26 @@ final class MountedChanges {
         }
         Path file = file(ObservedTree.changedBy(mutation));
         try {
-            if (mutation instanceof Mutation.Write write) {
-                return Outcome.written(write(file, write));
-            }
-            if (mutation instanceof Mutation.Create) {
-                Files.createFile(file);
-            } else if (mutation instanceof Mutation.MakeDirectory) {
-                Files.createDirectory(file);
-            } else if (mutation instanceof Mutation.Truncate truncate) {
-                truncate(file, truncate.size());
-            } else if (mutation instanceof Mutation.Rename rename) {
-                Files.move(file, file(rename.to()), StandardCopyOption.ATOMIC_MOVE);
-            } else if (mutation instanceof Mutation.Delete) {
-                Files.delete(file);
-            } else if (mutation instanceof Mutation.SetMtime time) {
-                Files.setLastModifiedTime(file, FileTime.from(time.mtime(), TimeUnit.SECONDS));
-            } else {
-                return Outcome.refused(Refusal.INVALID);
+            switch (mutation) {
+                case Mutation.Write write -> {
+                    return Outcome.written(write(file, write));
+                }
+                case Mutation.Create _ -> Files.createFile(file);
+                case Mutation.MakeDirectory _ -> Files.createDirectory(file);
+                case Mutation.Truncate(_, long size) -> truncate(file, size);
+                case Mutation.Rename(_, Location to) ->
+                        Files.move(file, file(to), StandardCopyOption.ATOMIC_MOVE);
+                case Mutation.Delete _ -> Files.delete(file);
+                case Mutation.SetMtime(_, long mtime) ->
+                        Files.setLastModifiedTime(file, FileTime.from(mtime, TimeUnit.SECONDS));
+                case Mutation.Unlock _,
+                        Mutation.LogMessage _,
+                        Mutation.TermOpened _,
+                        Mutation.MembersChanged _,
+                        Mutation.VerificationAsked _,
+                        Transfer _ -> {
+                    return Outcome.refused(Refusal.INVALID);
+                }
             }
             return Outcome.done();
         } catch (FileAlreadyExistsException there) {

@@ -6,6 +6,7 @@ import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -20,28 +21,30 @@ record RequestTranslator(Tree tree) {
     private static final byte[] NOTHING = {};
 
     Request translate(Mutation mutation) {
-        if (mutation instanceof Mutation.Create create) {
-            return requestNew(create.at(), FileChange::create);
-        } else if (mutation instanceof Mutation.MakeDirectory make) {
-            return requestNew(make.at(), FileChange::makeDirectory);
-        } else if (mutation instanceof Mutation.Write write) {
-            long offset = write.isAppend() ? sizeOf(write.at()) : write.offset();
-            return requestResize(
-                    write.at(),
-                    offset + write.data().length,
-                    path -> FileChange.write(path, offset, write.data(), false));
-        } else if (mutation instanceof Mutation.Truncate truncate) {
-            return truncate(truncate);
-        } else if (mutation instanceof Mutation.Rename rename) {
-            return rename(rename);
-        } else if (mutation instanceof Mutation.Delete delete) {
-            return request(delete.at(), FileChange::delete);
-        } else if (mutation instanceof Mutation.SetMtime set) {
-            return setMtime(set);
-        } else if (mutation instanceof Mutation.Unlock unlock) {
-            return request(unlock.at(), path -> FileChange.unlock(path, unlock.checksum()));
-        }
-        return Request.refused(Refusal.INVALID); // Corosync has messages of its own for the others
+        return switch (mutation) {
+            case Mutation.Write write -> {
+                long offset = write.isAppend() ? sizeOf(write.at()) : write.offset();
+                yield requestResize(
+                        write.at(),
+                        offset + write.data().length,
+                        path -> FileChange.write(path, offset, write.data(), false));
+            }
+            case Mutation.Create(Location at) -> requestNew(at, FileChange::create);
+            case Mutation.Rename rename -> rename(rename);
+            case Mutation.Truncate truncate -> truncate(truncate);
+            case Mutation.MakeDirectory(Location at) -> requestNew(at, FileChange::makeDirectory);
+            case Mutation.Delete(Location at) -> request(at, FileChange::delete);
+            case Mutation.SetMtime set -> setMtime(set);
+            case Mutation.Unlock(Location at, byte[] checksum) ->
+                    request(at, path -> FileChange.unlock(path, checksum));
+            // Corosync has messages of its own for these.
+            case Mutation.LogMessage _,
+                    Mutation.TermOpened _,
+                    Mutation.MembersChanged _,
+                    Mutation.VerificationAsked _,
+                    Transfer _ ->
+                    Request.refused(Refusal.INVALID);
+        };
     }
 
     // Growth is sent as a write of zeros. The file may be empty by the time it is applied, and
