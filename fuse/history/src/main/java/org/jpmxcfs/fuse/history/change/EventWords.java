@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -19,13 +20,13 @@ import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
 /** Formats the events of one object, in the terms of Proxmox's interface. */
-final class EventWords implements Event.Visitor<EventWords.Phrase> {
+final class EventWords {
     /** Sections whose settings need no heading. */
     private static final Set<String> PLAIN_SECTIONS =
             Set.of("", "options", "rules", FirewallEvents.ALIASES, GuestLife.LOCATION);
 
     /** Items of text; a heading, such as the name of a snapshot, applies to all of them. */
-    record Phrase(String heading, List<String> items) {
+    private record Phrase(String heading, List<String> items) {
         static Phrase of(String text) {
             return new Phrase("", List.of(text));
         }
@@ -47,8 +48,7 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
                         .toList();
         EventWords words = new EventWords(object, vocabulary);
         return joined(
-                (events.isEmpty() ? object.events() : events)
-                        .stream().map(event -> event.accept(words)).toList(),
+                (events.isEmpty() ? object.events() : events).stream().map(words::phrase).toList(),
                 SettingWords::some);
     }
 
@@ -118,13 +118,89 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
         return disk.volume().split(":", 2)[0];
     }
 
-    @Override
-    public Phrase edited(Event.Edited event) {
-        return settings(event.section());
+    private Phrase phrase(Event event) {
+        return switch (event) {
+            case Event.Edited(ObjectChange section) -> settings(section);
+            case Event.Created created -> created(created);
+            case Event.Removed _ -> Phrase.of("removed");
+            case Event.SectionCreated(ObjectChange section) ->
+                    Phrase.of(section.key().section() + " created");
+            case Event.SectionRemoved(ObjectChange section) ->
+                    Phrase.of(section.key().section() + " removed");
+            case Event.Renamed(String type, String from, String to) ->
+                    Phrase.of("%s %s renamed to %s".formatted(type, from, to));
+            case Event.CleanedUp cleanup -> cleanedUp(cleanup);
+            case Event.Lookalike lookalike -> lookalike(lookalike);
+
+            case Event.UidChanged(Optional<String> before, Optional<String> after) ->
+                    Phrase.of(setting(new SettingChange("uid", ValueForm.TEXT, before, after)));
+            case Event.GuestCreated(Optional<String> node) -> Phrase.of("created" + on(node));
+            case Event.Cloned(String source, Optional<String> node) ->
+                    Phrase.of("cloned from " + source + on(node));
+            case Event.Restored(boolean isOverwritten, Optional<String> node) ->
+                    Phrase.of(
+                            (isOverwritten ? "restored in place" : "restored")
+                                    + " from a backup"
+                                    + on(node));
+            case Event.Destroyed _ -> Phrase.of("destroyed");
+            case Event.DestructionBegun _ -> Phrase.of("being destroyed");
+            case Event.MovedAside(String path) ->
+                    Phrase.of("configuration moved to " + Names.toText(path));
+            case Event.Migrated(String from, String to) ->
+                    Phrase.of("migrated " + from + " -> " + to);
+            case Event.SnapshotTaken(String name) -> Phrase.of("snapshot " + name + " taken");
+            case Event.SnapshotDeleted(String name) -> Phrase.of("snapshot " + name + " deleted");
+            case Event.RolledBack(Optional<String> snapshot) ->
+                    Phrase.of("rolled back" + snapshot.map(" to snapshot "::concat).orElse(""));
+            case Event.MadeTemplate _ -> Phrase.of("converted to a template");
+            case Event.PendingSet pending -> pendingSet(pending);
+            case Event.PendingReverted(SettingChange setting) ->
+                    Phrase.of("pending " + setting.name() + " reverted");
+            case Event.PendingApplied(List<SettingChange> settings) ->
+                    new Phrase(
+                            "pending change applied",
+                            settings.stream().map(this::setting).toList());
+            case Event.CloudInitRegenerated _ -> Phrase.of("cloud-init drive regenerated");
+            case Event.Bookkeeping(ObjectChange section) -> settings(section);
+
+            case Event.DiskAdded(Disk disk) ->
+                    Phrase.of(disk.setting() + " added (" + ValueText.ROW.of(disk.value()) + ")");
+            case Event.DiskAttached(Disk disk) -> Phrase.of(disk.setting() + " attached");
+            case Event.DiskDetached(Disk disk) -> Phrase.of(disk.setting() + " detached");
+            case Event.DiskResized(Disk before, Disk after) ->
+                    Phrase.of(
+                            "%s resized %s -> %s"
+                                    .formatted(after.setting(), size(before), size(after)));
+            case Event.DiskMoved move -> diskMoved(move);
+            case Event.DiskReplaced(Disk from, Disk to) ->
+                    Phrase.of(
+                            "%s volume %s -> %s"
+                                    .formatted(to.setting(), from.volume(), to.volume()));
+            case Event.DiskReassigned(ObjectKey source, Disk from, ObjectKey target, Disk to) ->
+                    Phrase.of(
+                            object.key().equals(source)
+                                    ? "%s reassigned to %s".formatted(from.setting(), target)
+                                    : "%s reassigned from %s".formatted(to.setting(), source));
+            case Event.DiskDestroyed(Disk disk) ->
+                    Phrase.of("%s destroyed (%s)".formatted(disk.setting(), disk.volume()));
+            case Event.DiskRemoved(Disk disk) ->
+                    Phrase.of(
+                            "%s removed (was %s)"
+                                    .formatted(disk.setting(), ValueText.ROW.of(disk.value())));
+
+            case Event.PasswordChanged(Effect effect) -> Phrase.of("password " + verb(effect));
+            case Event.SecretChanged secret -> secretChanged(secret);
+            case Event.SdnApplied _ -> Phrase.of("applied");
+            case Event.NodeJoined _ -> Phrase.of("joined the cluster");
+            case Event.NodeLeft _ -> Phrase.of("left the cluster");
+
+            case Event.FileChanged file -> fileChanged(file);
+            case Event.FileMoved(String from) -> Phrase.of("moved from " + Names.toText(from));
+            case Event.Unchanged _ -> Phrase.of("saved, nothing changed");
+        };
     }
 
-    @Override
-    public Phrase created(Event.Created event) {
+    private Phrase created(Event.Created event) {
         if (MarkRules.isUnrestrictedToken(object)) {
             return Phrase.of("created (all rights of its user)");
         }
@@ -134,28 +210,7 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
         return Phrase.of("created" + type.map(name -> " (" + name + ")").orElse(""));
     }
 
-    @Override
-    public Phrase removed(Event.Removed event) {
-        return Phrase.of("removed");
-    }
-
-    @Override
-    public Phrase sectionCreated(Event.SectionCreated event) {
-        return Phrase.of(event.section().key().section() + " created");
-    }
-
-    @Override
-    public Phrase sectionRemoved(Event.SectionRemoved event) {
-        return Phrase.of(event.section().key().section() + " removed");
-    }
-
-    @Override
-    public Phrase renamed(Event.Renamed event) {
-        return Phrase.of("%s %s renamed to %s".formatted(event.type(), event.from(), event.to()));
-    }
-
-    @Override
-    public Phrase cleanedUp(Event.CleanedUp event) {
+    private Phrase cleanedUp(Event.CleanedUp event) {
         ObjectChange dropped = event.dropped();
         List<String> names = dropped.settings().stream().map(SettingChange::name).toList();
         if (dropped.key().kind() == ObjectKind.ROLE) {
@@ -178,8 +233,7 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
     }
 
     /** Says only what happened to the file. */
-    @Override
-    public Phrase lookalike(Event.Lookalike event) {
+    private Phrase lookalike(Event.Lookalike event) {
         Event operation = event.operation();
         if (operation instanceof Event.Migrated move) {
             return Phrase.of("file moved " + move.from() + " -> " + move.to());
@@ -202,76 +256,11 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
                                     size(disk.after())));
         }
         return object.sections().isEmpty()
-                ? FileEvents.eventOf(object.file()).accept(this)
+                ? phrase(FileEvents.eventOf(object.file()))
                 : Phrase.of(allSettings());
     }
 
-    @Override
-    public Phrase uidChanged(Event.UidChanged event) {
-        return Phrase.of(
-                setting(new SettingChange("uid", ValueForm.TEXT, event.before(), event.after())));
-    }
-
-    @Override
-    public Phrase guestCreated(Event.GuestCreated event) {
-        return Phrase.of("created" + on(event.node()));
-    }
-
-    @Override
-    public Phrase cloned(Event.Cloned event) {
-        return Phrase.of("cloned from " + event.source() + on(event.node()));
-    }
-
-    @Override
-    public Phrase restored(Event.Restored event) {
-        return Phrase.of(
-                (event.isOverwritten() ? "restored in place" : "restored")
-                        + " from a backup"
-                        + on(event.node()));
-    }
-
-    @Override
-    public Phrase destroyed(Event.Destroyed event) {
-        return Phrase.of("destroyed");
-    }
-
-    @Override
-    public Phrase destructionBegun(Event.DestructionBegun event) {
-        return Phrase.of("being destroyed");
-    }
-
-    @Override
-    public Phrase movedAside(Event.MovedAside event) {
-        return Phrase.of("configuration moved to " + Names.toText(event.path()));
-    }
-
-    @Override
-    public Phrase migrated(Event.Migrated event) {
-        return Phrase.of("migrated " + event.from() + " -> " + event.to());
-    }
-
-    @Override
-    public Phrase snapshotTaken(Event.SnapshotTaken event) {
-        return Phrase.of("snapshot " + event.name() + " taken");
-    }
-
-    @Override
-    public Phrase snapshotDeleted(Event.SnapshotDeleted event) {
-        return Phrase.of("snapshot " + event.name() + " deleted");
-    }
-
-    @Override
-    public Phrase rolledBack(Event.RolledBack event) {
-        return Phrase.of("rolled back" + event.snapshot().map(" to snapshot "::concat).orElse(""));
-    }
-
-    @Override
-    public Phrase madeTemplate(Event.MadeTemplate event) {
-        return Phrase.of("converted to a template");
-    }
-
-    @Override
-    public Phrase pendingSet(Event.PendingSet event) {
+    private Phrase pendingSet(Event.PendingSet event) {
         SettingChange setting = event.setting();
         return Phrase.of(
                 setting.name().equals(GuestEvents.PENDING_REMOVALS)
@@ -290,55 +279,7 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
                 pending.after());
     }
 
-    @Override
-    public Phrase pendingReverted(Event.PendingReverted event) {
-        return Phrase.of("pending " + event.setting().name() + " reverted");
-    }
-
-    @Override
-    public Phrase pendingApplied(Event.PendingApplied event) {
-        return new Phrase(
-                "pending change applied", event.settings().stream().map(this::setting).toList());
-    }
-
-    @Override
-    public Phrase cloudInitRegenerated(Event.CloudInitRegenerated event) {
-        return Phrase.of("cloud-init drive regenerated");
-    }
-
-    @Override
-    public Phrase bookkeeping(Event.Bookkeeping event) {
-        return settings(event.section());
-    }
-
-    @Override
-    public Phrase diskAdded(Event.DiskAdded event) {
-        return Phrase.of(
-                event.disk().setting() + " added (" + ValueText.ROW.of(event.disk().value()) + ")");
-    }
-
-    @Override
-    public Phrase diskAttached(Event.DiskAttached event) {
-        return Phrase.of(event.disk().setting() + " attached");
-    }
-
-    @Override
-    public Phrase diskDetached(Event.DiskDetached event) {
-        return Phrase.of(event.disk().setting() + " detached");
-    }
-
-    @Override
-    public Phrase diskResized(Event.DiskResized event) {
-        return Phrase.of(
-                "%s resized %s -> %s"
-                        .formatted(
-                                event.after().setting(),
-                                size(event.before()),
-                                size(event.after())));
-    }
-
-    @Override
-    public Phrase diskMoved(Event.DiskMoved event) {
+    private Phrase diskMoved(Event.DiskMoved event) {
         // A conversion of the format may stay on its storage.
         Function<Disk, String> place =
                 storage(event.from()).equals(storage(event.to()))
@@ -353,65 +294,14 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
                                 event.isSourceKept() ? "kept" : "deleted"));
     }
 
-    @Override
-    public Phrase diskReplaced(Event.DiskReplaced event) {
-        return Phrase.of(
-                "%s volume %s -> %s"
-                        .formatted(
-                                event.to().setting(), event.from().volume(), event.to().volume()));
-    }
-
-    @Override
-    public Phrase diskReassigned(Event.DiskReassigned event) {
-        return Phrase.of(
-                object.key().equals(event.source())
-                        ? "%s reassigned to %s".formatted(event.from().setting(), event.target())
-                        : "%s reassigned from %s".formatted(event.to().setting(), event.source()));
-    }
-
-    @Override
-    public Phrase diskDestroyed(Event.DiskDestroyed event) {
-        return Phrase.of(
-                "%s destroyed (%s)".formatted(event.disk().setting(), event.disk().volume()));
-    }
-
-    @Override
-    public Phrase diskRemoved(Event.DiskRemoved event) {
-        return Phrase.of(
-                "%s removed (was %s)"
-                        .formatted(event.disk().setting(), ValueText.ROW.of(event.disk().value())));
-    }
-
-    @Override
-    public Phrase passwordChanged(Event.PasswordChanged event) {
-        return Phrase.of("password " + verb(event.effect()));
-    }
-
-    @Override
-    public Phrase secretChanged(Event.SecretChanged event) {
+    private Phrase secretChanged(Event.SecretChanged event) {
         boolean isOneOfMany = !event.noun().equals(FileEvents.SECRET);
         String verb =
                 isOneOfMany && event.effect() == Effect.ADDED ? "added" : verb(event.effect());
         return Phrase.of(event.noun() + " " + verb + event.key().map(key -> ": " + key).orElse(""));
     }
 
-    @Override
-    public Phrase sdnApplied(Event.SdnApplied event) {
-        return Phrase.of("applied");
-    }
-
-    @Override
-    public Phrase nodeJoined(Event.NodeJoined event) {
-        return Phrase.of("joined the cluster");
-    }
-
-    @Override
-    public Phrase nodeLeft(Event.NodeLeft event) {
-        return Phrase.of("left the cluster");
-    }
-
-    @Override
-    public Phrase fileChanged(Event.FileChanged event) {
+    private Phrase fileChanged(Event.FileChanged event) {
         String verb =
                 switch (event.effect()) {
                     case ADDED -> "created";
@@ -422,15 +312,5 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
             return Phrase.of(verb + " (directory)");
         }
         return Phrase.of(object.file().isCertificate() ? "certificate " + verb : verb);
-    }
-
-    @Override
-    public Phrase fileMoved(Event.FileMoved event) {
-        return Phrase.of("moved from " + Names.toText(event.from()));
-    }
-
-    @Override
-    public Phrase unchanged(Event.Unchanged event) {
-        return Phrase.of("saved, nothing changed");
     }
 }

@@ -176,7 +176,7 @@ final class ChangeUndo {
                 table.isState() && object.key().kind().isUnknown()
                         ? List.of(new Event.FileChanged(file.effect()))
                         : object.events();
-        events.forEach(event -> entries.add(new Entry(object, event, event.accept(table))));
+        events.forEach(event -> entries.add(new Entry(object, event, table.verdictOn(event))));
         object.dependents().forEach(this::lookUp);
     }
 

@@ -153,7 +153,7 @@ class UndoTableTest {
                         Optional.empty(),
                         Optional.empty(),
                         "");
-        return event.accept(new UndoTable(head, object, false, BackgroundPaths.isState(path)));
+        return new UndoTable(head, object, false, BackgroundPaths.isState(path)).verdictOn(event);
     }
 
     private static String words(String name) {
