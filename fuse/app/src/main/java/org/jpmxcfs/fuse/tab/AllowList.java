@@ -267,20 +267,54 @@ final class AllowList {
 
     /** An event without the guests and paths in it that the user may not see. */
     private Event masked(Event event) {
-        if (event instanceof Event.Cloned clone) {
-            return new Event.Cloned(
-                    masked(new ObjectKey(ObjectKind.VM, clone.source())).name(), clone.node());
-        }
-        if (event instanceof Event.DiskReassigned disk) {
-            return new Event.DiskReassigned(
-                    masked(disk.source()), disk.from(), masked(disk.target()), disk.to());
-        }
-        if (event instanceof Event.FileMoved) {
-            return new Event.FileMoved(SecretSettings.MASK);
-        }
-        return event instanceof Event.MovedAside
-                ? new Event.MovedAside(SecretSettings.MASK)
-                : event;
+        return switch (event) {
+            case Event.Cloned(String source, Optional<String> node) ->
+                    new Event.Cloned(masked(new ObjectKey(ObjectKind.VM, source)).name(), node);
+            case Event.DiskReassigned disk ->
+                    new Event.DiskReassigned(
+                            masked(disk.source()), disk.from(), masked(disk.target()), disk.to());
+            case Event.FileMoved _ -> new Event.FileMoved(SecretSettings.MASK);
+            case Event.MovedAside _ -> new Event.MovedAside(SecretSettings.MASK);
+            case Event.Lookalike(Event operation) -> new Event.Lookalike(masked(operation));
+            case Event.Edited _,
+                    Event.Created _,
+                    Event.Removed _,
+                    Event.SectionCreated _,
+                    Event.SectionRemoved _,
+                    Event.Renamed _,
+                    Event.CleanedUp _,
+                    Event.UidChanged _,
+                    Event.GuestCreated _,
+                    Event.Restored _,
+                    Event.Destroyed _,
+                    Event.DestructionBegun _,
+                    Event.Migrated _,
+                    Event.SnapshotTaken _,
+                    Event.SnapshotDeleted _,
+                    Event.RolledBack _,
+                    Event.MadeTemplate _,
+                    Event.PendingSet _,
+                    Event.PendingReverted _,
+                    Event.PendingApplied _,
+                    Event.CloudInitRegenerated _,
+                    Event.Bookkeeping _,
+                    Event.DiskAdded _,
+                    Event.DiskAttached _,
+                    Event.DiskDetached _,
+                    Event.DiskResized _,
+                    Event.DiskMoved _,
+                    Event.DiskReplaced _,
+                    Event.DiskDestroyed _,
+                    Event.DiskRemoved _,
+                    Event.PasswordChanged _,
+                    Event.SecretChanged _,
+                    Event.SdnApplied _,
+                    Event.NodeJoined _,
+                    Event.NodeLeft _,
+                    Event.FileChanged _,
+                    Event.Unchanged _ ->
+                    event;
+        };
     }
 
     private ObjectKey masked(ObjectKey guest) {

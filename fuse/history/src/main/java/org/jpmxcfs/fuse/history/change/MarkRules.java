@@ -215,10 +215,48 @@ public final class MarkRules {
     }
 
     private static boolean isRemoval(Event event) {
-        return event instanceof Event.DiskDestroyed
-                || event instanceof Event.SnapshotDeleted
-                || event instanceof Event.NodeLeft
-                || (event instanceof Event.FileChanged file && file.effect() == Effect.REMOVED);
+        return switch (event) {
+            case Event.DiskDestroyed _, Event.SnapshotDeleted _, Event.NodeLeft _ -> true;
+            case Event.FileChanged(Effect effect) -> effect == Effect.REMOVED;
+            // The effect on the whole object decides on these.
+            case Event.Removed _, Event.Destroyed _, Event.MovedAside _ -> false;
+            case Event.Edited _,
+                    Event.Created _,
+                    Event.SectionCreated _,
+                    Event.SectionRemoved _,
+                    Event.Renamed _,
+                    Event.CleanedUp _,
+                    Event.Lookalike _,
+                    Event.UidChanged _,
+                    Event.GuestCreated _,
+                    Event.Cloned _,
+                    Event.Restored _,
+                    Event.DestructionBegun _,
+                    Event.Migrated _,
+                    Event.SnapshotTaken _,
+                    Event.RolledBack _,
+                    Event.MadeTemplate _,
+                    Event.PendingSet _,
+                    Event.PendingReverted _,
+                    Event.PendingApplied _,
+                    Event.CloudInitRegenerated _,
+                    Event.Bookkeeping _,
+                    Event.DiskAdded _,
+                    Event.DiskAttached _,
+                    Event.DiskDetached _,
+                    Event.DiskResized _,
+                    Event.DiskMoved _,
+                    Event.DiskReplaced _,
+                    Event.DiskReassigned _,
+                    Event.DiskRemoved _,
+                    Event.PasswordChanged _,
+                    Event.SecretChanged _,
+                    Event.SdnApplied _,
+                    Event.NodeJoined _,
+                    Event.FileMoved _,
+                    Event.Unchanged _ ->
+                    false;
+        };
     }
 
     // --- protection -----------------------------------------------------------------------------
