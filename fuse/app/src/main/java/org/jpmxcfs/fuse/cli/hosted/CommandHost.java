@@ -126,14 +126,13 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
     }
 
     private Request.Output run(Request.Run request, long deadlineNanos) throws Exception {
-        try (HostedRun run = HostedRun.begin(request, node, deadlineNanos)) {
-            run.requireTime(); // it may have waited too long
-            int exitStatus = execute(request, run);
-            if (!run.obstacle().isEmpty()) {
-                throw new HostedRun.Declined(run.obstacle());
-            }
-            return run.output(exitStatus);
+        HostedRun run = new HostedRun(request, node, deadlineNanos);
+        run.requireTime(); // it may have waited too long
+        int exitStatus = run.call(() -> execute(request, run));
+        if (!run.obstacle().isEmpty()) {
+            throw new HostedRun.Declined(run.obstacle());
         }
+        return run.output(exitStatus);
     }
 
     private int execute(Request.Run request, HostedRun run) throws Exception {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -19,8 +20,8 @@ import org.jpmxcfs.log.util.UserException;
  * own: the working directory, the terminal and the output. Only the thread that runs the command
  * sees it.
  */
-public final class HostedRun implements AutoCloseable {
-    private static final ThreadLocal<HostedRun> CURRENT = new ThreadLocal<>();
+public final class HostedRun {
+    private static final ScopedValue<HostedRun> CURRENT = ScopedValue.newInstance();
     private static final int OUTPUT_BYTES_MAX = 2 << 20;
 
     private final Request.Run request;
@@ -41,21 +42,20 @@ public final class HostedRun implements AutoCloseable {
         }
     }
 
-    private HostedRun(Request.Run request, NodeView node, long deadlineNanos) {
+    HostedRun(Request.Run request, NodeView node, long deadlineNanos) {
         this.request = request;
         this.node = node;
         this.deadlineNanos = deadlineNanos;
     }
 
-    static HostedRun begin(Request.Run request, NodeView node, long deadlineNanos) {
-        HostedRun run = new HostedRun(request, node, deadlineNanos);
-        CURRENT.set(run);
-        return run;
+    /** Calls a command, for which this is the {@linkplain #current current} run. */
+    int call(Callable<Integer> command) throws Exception {
+        return ScopedValue.where(CURRENT, this).call(command::call);
     }
 
     /** Empty for a command in a process of its own. */
     public static Optional<HostedRun> current() {
-        return Optional.ofNullable(CURRENT.get());
+        return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
     }
 
     /** The working directory of whoever gave the command, wherever that runs. */
@@ -168,11 +168,6 @@ public final class HostedRun implements AutoCloseable {
                 err.bytes.toByteArray(),
                 pager,
                 node.hasMount());
-    }
-
-    @Override
-    public void close() {
-        CURRENT.remove();
     }
 
     private final class Captured extends OutputStream {
