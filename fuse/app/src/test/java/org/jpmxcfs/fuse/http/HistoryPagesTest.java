@@ -26,8 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** The history, and restorations, over the web interface. */
-// The HTTP client of Java 17 ignores an interrupt while it waits for the next line of a stream.
-@Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(1_200)
 @Tag("slow")
 class HistoryPagesTest {
     @TempDir Path dir;

@@ -7,13 +7,11 @@ import java.util.function.LongSupplier;
 import org.jpmxcfs.log.util.DaemonThreads;
 
 /**
- * Keeps the heap of a daemon close to the size of its live objects. Up to Java 22, the serial
- * collector collects the whole heap before it grows. Later versions do so only when it has reached
- * {@code -Xmx}, and no option changes that, so a daemon would keep hundreds of MiB of garbage.
+ * Keeps the heap of a daemon close to the size of its live objects. The serial collector collects
+ * the whole heap only when it has reached {@code -Xmx}, and no option changes that, so a daemon
+ * would keep hundreds of MiB of garbage.
  */
 public final class HeapLimit {
-    private static final int LAST_JAVA_WITH_A_LIMIT = 22;
-
     /** Size of the young generation, as the launcher sets it. */
     private static final long NEW_BYTES = 16 << 20;
 
@@ -29,11 +27,8 @@ public final class HeapLimit {
         this.collection = collection;
     }
 
-    /** Starts the monitor on Java 23 and later; its thread sleeps between collections. */
+    /** Starts the monitor; its thread sleeps between collections. */
     public static void begin() {
-        if (Runtime.version().feature() <= LAST_JAVA_WITH_A_LIMIT) {
-            return;
-        }
         Runtime java = Runtime.getRuntime();
         HeapLimit limit = new HeapLimit(() -> java.totalMemory() - java.freeMemory(), System::gc);
         DaemonThreads.create("heap", STACK_BYTES, limit::run).start();

@@ -120,7 +120,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     /**
      * Writes to the system log by syslog(3), which reaches systemd's journal and any syslog daemon
-     * through /dev/log. Java 17 cannot open that socket.
+     * through /dev/log. That is a datagram socket, which Java cannot open.
      */
     private static final class SyslogAppender extends AppenderBase<ILoggingEvent> {
         private final PatternLayout layout;
