@@ -70,7 +70,7 @@ public final class ControlledJava {
                 write(base.resolve(name), SchedulerHooks.addTo(instrumented));
             }
         }
-        // Without Fray's calls, which MonitorWait makes on all versions of Java.
+        // Without Fray's calls, which MonitorWait makes.
         String object = "java/lang/Object.class";
         write(base.resolve(object), SchedulerHooks.addTo(Files.readAllBytes(root.resolve(object))));
         String waits = MonitorWait.class.getName().replace('.', '/') + ".class";

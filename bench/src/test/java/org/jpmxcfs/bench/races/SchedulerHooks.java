@@ -13,9 +13,8 @@ import org.objectweb.asm.Type;
 /**
  * Adds the calls of the scheduler that Fray's own instrumentation lacks here.
  *
- * <p>Fray expects Java 25, and learns of the start and the end of threads from a native agent that
- * exists for x86-64 only. It also leaves the real clock to the JDK's own time-outs, and to {@code
- * System::nanoTime}.
+ * <p>Fray learns of the start and the end of threads from a native agent that exists for x86-64
+ * only. It also leaves the real clock to the JDK's own time-outs, and to {@code System::nanoTime}.
  */
 final class SchedulerHooks extends ClassVisitor {
     private static final String FRAY =
@@ -93,10 +92,9 @@ final class SchedulerHooks extends ClassVisitor {
         }
     }
 
-    /** Reports that a thread is created, begins and ends. It must not override {@code run}. */
+    /** Reports that a thread begins and ends. It must not override {@code run}. */
     private static final class ThreadLife extends MethodVisitor {
         private final String method;
-        private boolean isCreationUnreported;
 
         ThreadLife(String method, MethodVisitor next) {
             super(Opcodes.ASM9, next);
@@ -112,22 +110,8 @@ final class SchedulerHooks extends ClassVisitor {
         }
 
         @Override
-        public void visitMethodInsn(
-                int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            if (method.equals("<init>") && owner.equals(OBJECT) && name.equals("<init>")) {
-                isCreationUnreported = true; // the other constructors call this one
-            } else if (name.equals("onThreadCreateDone")) {
-                isCreationUnreported = false;
-            }
-            super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
-        }
-
-        @Override
         public void visitInsn(int opcode) {
-            if (opcode == Opcodes.RETURN && isCreationUnreported) {
-                super.visitVarInsn(Opcodes.ALOAD, 0);
-                callFray(mv, "onThreadCreateDone", "(L" + THREAD + ";)V");
-            } else if (opcode == Opcodes.RETURN && method.equals("exit")) { // its last code
+            if (opcode == Opcodes.RETURN && method.equals("exit")) { // its last code
                 callFray(mv, "onThreadEnd", "()V");
             }
             super.visitInsn(opcode);

@@ -4,8 +4,8 @@ import org.pastalab.fray.runtime.Delegate;
 import org.pastalab.fray.runtime.Runtime;
 
 /**
- * Takes the place of {@link Object#wait(long)}, which is native in Java 17. It becomes a part of
- * the module {@code java.base}, so it has a package of its own.
+ * Takes the place of {@link Object#wait(long)}, whose time limit Fray leaves to the real clock. It
+ * becomes a part of the module {@code java.base}, so it has a package of its own.
  */
 public final class MonitorWait {
     private MonitorWait() {}
