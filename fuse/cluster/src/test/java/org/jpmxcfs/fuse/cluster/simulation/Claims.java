@@ -124,16 +124,13 @@ final class Claims {
 
     /** What a message says is committed; empty if it is not one of a leader. */
     private static OptionalLong committedByLeader(Message message) {
-        if (message instanceof Message.Append append) {
-            return OptionalLong.of(append.committed());
-        } else if (message instanceof Message.Heartbeat heartbeat) {
-            return OptionalLong.of(heartbeat.committed());
-        } else if (message instanceof Message.Committed committed) {
-            return OptionalLong.of(committed.committed());
-        } else if (message instanceof Message.SnapshotChunk chunk) {
-            return OptionalLong.of(chunk.mark().index());
-        }
-        return OptionalLong.empty();
+        return switch (message) {
+            case Message.Append append -> OptionalLong.of(append.committed());
+            case Message.Heartbeat heartbeat -> OptionalLong.of(heartbeat.committed());
+            case Message.Committed committed -> OptionalLong.of(committed.committed());
+            case Message.SnapshotChunk chunk -> OptionalLong.of(chunk.mark().index());
+            default -> OptionalLong.empty();
+        };
     }
 
     private long majorityHeardNanos() {
