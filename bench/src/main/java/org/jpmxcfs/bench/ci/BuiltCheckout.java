@@ -121,7 +121,7 @@ public final class BuiltCheckout {
         List<String> command = java();
         command.addAll(List.of("-cp", classPath.toString()));
         command.addAll(classAndArguments);
-        run(classAndArguments.get(0) + " failed", command);
+        run(classAndArguments.getFirst() + " failed", command);
     }
 
     private static List<String> java() {

@@ -33,7 +33,7 @@ final class Counts {
         if (stat.lastIndex() < stat.firstIndex()) {
             return 0;
         }
-        long newestBytes = stat.segments().get(stat.segments().size() - 1).diskBytes();
+        long newestBytes = stat.segments().getLast().diskBytes();
         try (JournalReader reader = journal.reader(stat.lastIndex())) {
             reader.next();
             return stat.diskBytes() - newestBytes + reader.position().offset();

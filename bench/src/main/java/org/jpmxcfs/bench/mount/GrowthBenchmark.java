@@ -142,7 +142,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
         try {
             ControlClient.ask(node.daemon.mountPoint(), request);
             return true;
-        } catch (StartingException e) {
+        } catch (StartingException _) {
             return false;
         }
     }
@@ -168,7 +168,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
         }
         String until = "--until=" + node.daemon.appliedIndex();
         Files.writeString(
-                guests.get(0).resolveSibling("999999.conf"),
+                guests.getFirst().resolveSibling("999999.conf"),
                 "scsi0: extra:999999/vm-999999-disk-0.raw\n");
         node.run(0, "history", "-n", "1", node.data);
         node.awaitIdle();
@@ -192,7 +192,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
     }
 
     private void addCell(String row, String text) {
-        rows.computeIfAbsent(row, name -> new ArrayList<>()).add("%28s".formatted(text));
+        rows.computeIfAbsent(row, _ -> new ArrayList<>()).add("%28s".formatted(text));
     }
 
     /** Returns the peak of resident memory of its command in MiB, or 0 if it runs none. */

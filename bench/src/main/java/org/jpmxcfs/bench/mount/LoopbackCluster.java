@@ -52,14 +52,14 @@ final class LoopbackCluster implements AutoCloseable {
 
     /** Returns the file with the token. */
     private Path invite(String name, Path place) throws IOException, InterruptedException {
-        String mount = members.get(0).mountPoint().toString(); // older versions lack --mount
+        String mount = members.getFirst().mountPoint().toString(); // older versions lack --mount
         Path token = place.resolve("token");
         run("cluster", "invite", name, mount, "--out=" + token);
         return token;
     }
 
     private long voterCount() throws IOException {
-        OrderStatus order = orderOf(members.get(0));
+        OrderStatus order = orderOf(members.getFirst());
         return order.cluster().quorate()
                 ? order.members().stream().filter(OrderStatus.Member::voter).count()
                 : 0;
@@ -68,7 +68,7 @@ final class LoopbackCluster implements AutoCloseable {
     /** A member that does not lead now. */
     Daemon follower() throws IOException {
         Daemon last = members.get(SIZE - 1);
-        return orderOf(last).cluster().role().equals("leader") ? members.get(0) : last;
+        return orderOf(last).cluster().role().equals("leader") ? members.getFirst() : last;
     }
 
     private static OrderStatus orderOf(Daemon member) throws IOException {

@@ -88,7 +88,7 @@ public final class ObserverBenchmark implements Callable<Integer> {
         try (Scratch scratch = Scratch.make("observer");
                 Peer peer = Peer.startIfNamed(scratch.directory())) {
             Path place = scratch.directory();
-            HaRecording.REST.setUp(node -> peer.mountPoint());
+            HaRecording.REST.setUp(_ -> peer.mountPoint());
             run(peer, "ip", "link", "set", "lo", "up");
             if (tab != null) {
                 String sources = tab.toAbsolutePath().toString();
@@ -131,7 +131,7 @@ public final class ObserverBenchmark implements Callable<Integer> {
     private void measure(Peer peer, Process observer) throws Exception {
         Duration whole = Duration.ofSeconds(settleSeconds + sampleSeconds);
         FutureTask<Integer> load =
-                new FutureTask<>(() -> HaRecording.REST.replay(node -> peer.mountPoint(), whole));
+                new FutureTask<>(() -> HaRecording.REST.replay(_ -> peer.mountPoint(), whole));
         DaemonThreads.create("replay", load).start();
         monitor(peer, observer, 0, settleSeconds);
 

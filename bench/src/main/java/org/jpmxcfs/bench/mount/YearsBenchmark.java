@@ -225,7 +225,7 @@ public final class YearsBenchmark implements Callable<Integer> {
             return; // too few days for an old and a new edit
         }
         long old = edits.get(1); // the first one has created the guest
-        long recent = edits.get(edits.size() - 1);
+        long recent = edits.getLast();
         table.line("%8s %8s %6s  %s", "old, ms", "new, ms", "ratio", "command");
         for (String command :
                 List.of(

@@ -56,7 +56,7 @@ final class BlockLayout {
                     if (blocks.isEmpty()) {
                         blocks.add(new Block(0, next));
                     } else if (blocks.size() == 1
-                            || endsAt(offset, blocks.get(blocks.size() - 1).offset(), saves)) {
+                            || endsAt(offset, blocks.getLast().offset(), saves)) {
                         blocks.add(new Block(offset, next));
                     }
                     return true;

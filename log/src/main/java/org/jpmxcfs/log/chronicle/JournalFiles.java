@@ -55,7 +55,7 @@ public final class JournalFiles {
     private final TreeMap<Path, SegmentScan.First> damagedEnd = new TreeMap<>();
 
     private boolean isForked;
-    private TearCheck tearCheck = (entries, index) -> false;
+    private TearCheck tearCheck = (_, _) -> false;
 
     // The remaining fields hold the result of the last check.
     private final List<Segment> segments = new ArrayList<>(); // with stand-ins for missing ones
@@ -138,7 +138,7 @@ public final class JournalFiles {
             rejected.add(file);
         } else {
             Segment segment = new Segment(file, JournalDirectory.cycleOf(file), start);
-            if (selected.isEmpty() || canPrecede(segment, selected.get(0))) {
+            if (selected.isEmpty() || canPrecede(segment, selected.getFirst())) {
                 selected.add(0, segment);
             } else {
                 isForked = true;
@@ -164,7 +164,7 @@ public final class JournalFiles {
 
     /** The entry with which the newest segment begins; 1 if there is no segment. */
     public long newestFirstIndex() {
-        return selected.isEmpty() ? 1 : selected.get(selected.size() - 1).start().firstIndex();
+        return selected.isEmpty() ? 1 : selected.getLast().start().firstIndex();
     }
 
     /**
@@ -429,7 +429,7 @@ public final class JournalFiles {
                                 && JournalDirectory.storedFile(segment.file()).equals(gap.file())));
         List<Path> files = JournalDirectory.list(directory);
         if (!segments.isEmpty()) {
-            int last = files.indexOf(segments.get(segments.size() - 1).file());
+            int last = files.indexOf(segments.getLast().file());
             files = files.subList(gap.offset() > 0 ? last : last + 1, files.size());
         }
         return Repair.cut(files, gap.offset(), gap.afterPowerCut(), now);
@@ -445,9 +445,9 @@ public final class JournalFiles {
         if (remaining.isEmpty()) {
             return;
         }
-        Segment newest = segments.get(segments.size() - 1);
+        Segment newest = segments.getLast();
         SegmentStart before = newest.start();
-        if (remaining.get(remaining.size() - 1).segment() == before.number()) {
+        if (remaining.getLast().segment() == before.number()) {
             Segment next =
                     standIn(
                             newest,
@@ -478,7 +478,7 @@ public final class JournalFiles {
 
     /** Whether a {@link #fill} would replace the newest segment, which a writer may have open. */
     public boolean fillsNewest(List<Gap> filled, List<EntryRange> replaced) {
-        SegmentStart newest = segments.get(segments.size() - 1).start();
+        SegmentStart newest = segments.getLast().start();
         return filled.stream().anyMatch(gap -> gap.segment() >= newest.number())
                 || replaced.stream().anyMatch(range -> range.last() >= newest.firstIndex());
     }

@@ -39,7 +39,7 @@ final class PlainSegment implements SegmentBytes {
             return badPages.contains(position / PAGE_BYTES)
                     ? readPage(target, position)
                     : channel.read(target, position);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return readPage(target, position); // the error may be that of a later page
         }
     }

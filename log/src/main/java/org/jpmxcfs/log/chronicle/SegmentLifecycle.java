@@ -185,7 +185,7 @@ final class SegmentLifecycle {
         try {
             syncFound();
             return true;
-        } catch (JournalException e) {
+        } catch (JournalException _) {
             return false;
         }
     }
@@ -298,7 +298,7 @@ final class SegmentLifecycle {
         try {
             Repair.copyClosed(found.file(), end, copy);
             // The kernel may have evicted such a page since the scan.
-            SegmentScan.Found copied = SegmentScan.walk(copy, (offset, record) -> true);
+            SegmentScan.Found copied = SegmentScan.walk(copy, (_, _) -> true);
             if (copied.end() != SegmentScan.End.CLOSED || copied.offset() != end) {
                 throw new IOException("records that the disk has not written are lost");
             }
@@ -401,7 +401,7 @@ final class SegmentLifecycle {
 
     private void pause() {
         pausedMillis = clock.millis();
-        pauseMillis = Math.min(Math.max(2 * pauseMillis, PAUSE_MILLIS_MIN), PAUSE_MILLIS_MAX);
+        pauseMillis = Math.clamp(2 * pauseMillis, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
     }
 
     private void beginNext(Beginning beginning, Runnable begun) throws JournalException {

@@ -83,7 +83,7 @@ public final class DiskProbe {
         }
         try {
             last.await(); // without the monitor, so that no caller of isQuick waits for the disk
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -102,7 +102,7 @@ public final class DiskProbe {
         DaemonThreads.create("disk-probe", task).start();
         try {
             return latch.await(quickNanosMax, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

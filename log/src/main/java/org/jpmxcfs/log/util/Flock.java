@@ -77,7 +77,7 @@ public final class Flock implements AutoCloseable {
     public static Optional<Flock> tryTakePrivate(Path file) throws IOException {
         try {
             Files.createFile(file, FileTree.OWNER_FILE);
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // It remains after its holder has ended.
         }
         file.getFileSystem().provider().checkAccess(file, AccessMode.READ); // says why it fails

@@ -116,7 +116,7 @@ public record WholeTree(Path file, long record, long index) {
 
     /** Reads the whole file, and fails if it is damaged. */
     public void verify() throws IOException {
-        read(entry -> {});
+        read(_ -> {});
     }
 
     /** Whether the file is certainly damaged. Fails if it only cannot be read at present. */
@@ -129,7 +129,7 @@ public record WholeTree(Path file, long record, long index) {
                                 return this;
                             })
                     .isEmpty();
-        } catch (ZipException | EOFException e) {
+        } catch (ZipException | EOFException _) {
             return true;
         } catch (IOException e) {
             if (e.getCause() instanceof MalformedException) {

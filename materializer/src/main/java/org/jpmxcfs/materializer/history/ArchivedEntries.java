@@ -510,7 +510,7 @@ public final class ArchivedEntries implements EntrySource {
             boolean isBridge =
                     header != null
                             && !parts.isEmpty()
-                            && parts.get(0) instanceof Transfer.Begun begun
+                            && parts.getFirst() instanceof Transfer.Begun begun
                             && Archiver.isGap(begun);
             return isBridge
                     ? Optional.of(Lack.NOT_ARCHIVED)

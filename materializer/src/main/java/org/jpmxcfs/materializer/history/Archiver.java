@@ -201,7 +201,7 @@ public final class Archiver {
                 .forEachPart(
                         new Transfer.Begun(Transfer.Source.DATABASE, 0, to.version(), reason),
                         parts::add);
-        parts.remove(parts.size() - 1); // the commit is the entry itself
+        parts.removeLast(); // the commit is the entry itself
         return new Skip(index, from.root(), List.of(), parts);
     }
 

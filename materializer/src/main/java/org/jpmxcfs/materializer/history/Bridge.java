@@ -64,7 +64,7 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
     /** The substitute for one of its entries. */
     public Entry entry(long index) {
         Objects.checkIndex(index - firstIndex, lastIndex - firstIndex + 1);
-        Entry first = ending.get(0);
+        Entry first = ending.getFirst();
         Entry model = ending.get((int) Math.max(0, index - first.index()));
         return index == firstIndex && index == model.index()
                 ? model

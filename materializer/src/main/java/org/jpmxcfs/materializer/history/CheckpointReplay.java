@@ -91,8 +91,7 @@ final class CheckpointReplay implements AutoCloseable {
     void to(long index, List<Path> otherDatabases, ProgressListener progress) throws IOException {
         long first = tree.appliedIndex();
         long all = index - first + missing.size();
-        ProgressListener ofEntries =
-                (done, ofStep) -> progress.advance(tree.appliedIndex() - first, all);
+        ProgressListener ofEntries = (_, _) -> progress.advance(tree.appliedIndex() - first, all);
         for (Candidate other : candidates(otherDatabases, first, index)) {
             replayer.to(other.position().appliedIndex(), ofEntries);
             if (other.position().checksum() == tree.checksum()) { // it has seen the same entries

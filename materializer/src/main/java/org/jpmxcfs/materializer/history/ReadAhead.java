@@ -88,7 +88,7 @@ final class ReadAhead implements JournalReader {
     @Override
     public void close() {
         thread.shutdown();
-        nextBatch.exceptionally(unneeded -> List.of()).join();
+        nextBatch.exceptionally(_ -> List.of()).join();
         reader.close();
     }
 }

@@ -109,7 +109,7 @@ final class TimeLookup {
                         mark.map(TimeSpan.Mark::index).orElse(first),
                         mark.map(TimeSpan.Mark::place).orElse(index.placeBehind(first - 1)),
                         last,
-                        (entry, place) -> entry.timeMillis() <= timeMillis);
+                        (entry, _) -> entry.timeMillis() <= timeMillis);
         return newer.isPresent() ? OptionalLong.of(newer.getAsLong() - 1) : newer;
     }
 

@@ -76,7 +76,7 @@ final class TimeSpan {
     Optional<Mark> markAt(long timeMillis) {
         return marks.stream()
                 .filter(mark -> mark.newestMillis <= timeMillis)
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     /** Writes everything except the oldest and the newest time, which the caller stores. */

@@ -160,7 +160,7 @@ public final class BridgePlanner {
     private Optional<List<Bridge>> planFrom(Path baseFile, Path indexDirectory) throws IOException {
         lastingBytes.clear();
         for (int round = 0; round < 2; round++) {
-            BridgedEntries bridged = new BridgedEntries(entries, unreadable.get(0).first());
+            BridgedEntries bridged = new BridgedEntries(entries, unreadable.getFirst().first());
             try (Timeline timeline = Timeline.open(bridged, journalId, baseFile, indexDirectory)) {
                 Optional<Tree> replayed = replay(timeline, bridged);
                 if (replayed.isEmpty()) {
@@ -191,7 +191,7 @@ public final class BridgePlanner {
         long allowance = READABLE_ENTRIES_MAX;
         try (Replayer replayer =
                 timeline.at(timeline.checkpointUpTo(start), ProgressListener.NONE)) {
-            replayer.to(start, (done, all) -> countEntry());
+            replayer.to(start, (_, _) -> countEntry());
             Tree tree = replayer.tree();
             for (EntryRange range : unreadable) {
                 if (range.last() > tree.appliedIndex()) {
@@ -285,7 +285,7 @@ public final class BridgePlanner {
         readCount++;
         progress.advance(
                 readCount,
-                Math.max(readCount + 1, database.appliedIndex() - unreadable.get(0).first()));
+                Math.max(readCount + 1, database.appliedIndex() - unreadable.getFirst().first()));
     }
 
     // --- where a bridge ends ---

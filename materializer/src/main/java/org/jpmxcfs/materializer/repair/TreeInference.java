@@ -238,7 +238,7 @@ final class TreeInference {
         if (byInode.size() > Limits.TREE_NODES_MAX) {
             byInode.pollLastEntry(); // old nodes have the lowest inodes
         }
-        return Optional.of(byInode.computeIfAbsent(inode, unused -> new Usage()));
+        return Optional.of(byInode.computeIfAbsent(inode, _ -> new Usage()));
     }
 
     /** Returns the node that a mutation changes; empty if it must have been refused. */

@@ -248,7 +248,7 @@ public final class DerivedDatabase implements AutoCloseable {
                     return false;
                 },
                 values);
-        return rows.isEmpty() ? Optional.empty() : Optional.of(rows.get(0));
+        return rows.isEmpty() ? Optional.empty() : Optional.of(rows.getFirst());
     }
 
     /** The first column of the first row; 0 if there is none. */
@@ -301,7 +301,7 @@ public final class DerivedDatabase implements AutoCloseable {
     public void close() {
         try {
             connection.close();
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             // What was not committed is derived again.
         }
     }

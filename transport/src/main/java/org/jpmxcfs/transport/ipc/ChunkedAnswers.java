@@ -54,7 +54,7 @@ public final class ChunkedAnswers {
             RequestReader in = new RequestReader(request);
             RequestReader.require(
                     last != null && in.u32() == last.index + 1 && in.remaining() == 0);
-        } catch (MalformedException e) {
+        } catch (MalformedException _) {
             return Chunk.whole(IpcResponse.refused(IpcErrno.EINVAL));
         }
         return cut(connection, last.answer, last.index + 1, last.offset + last.size, chunkBytesMax);

@@ -110,10 +110,10 @@ final class Admission {
         } else if (present.stream().noneMatch(other -> other.hasAnsweredSince(newcomer))) {
             present.forEach(PeerConnection::ping);
         } else if (isAtConfiguredAddress()) {
-            refuse(newcomer, present.get(0), Frame.Refused.Kind.COPY);
+            refuse(newcomer, present.getFirst(), Frame.Refused.Kind.COPY);
         } else if (peer.configuredPaths().stream().noneMatch(PeerPath::isDialling)
                 || newcomer.ageNanos() > links.settings.silenceNanos()) {
-            refuse(newcomer, present.get(0), Frame.Refused.Kind.SECOND);
+            refuse(newcomer, present.getFirst(), Frame.Refused.Kind.SECOND);
         }
     }
 

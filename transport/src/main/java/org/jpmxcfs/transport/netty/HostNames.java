@@ -92,7 +92,7 @@ final class HostNames implements AutoCloseable {
 
     /** As {@link #resolve}, but without waiting; empty while the address is unknown. */
     Optional<InetAddress> resolveNow(String host) {
-        return Optional.ofNullable(resolve(host).exceptionally(unknown -> null).getNow(null));
+        return Optional.ofNullable(resolve(host).exceptionally(_ -> null).getNow(null));
     }
 
     /** The newest answer for a host, if it differs from the remembered address. */
@@ -176,7 +176,7 @@ final class HostNames implements AutoCloseable {
                     known.putIfAbsent(fields[1], InetAddress.getByName(fields[0]));
                 }
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             LOG.debug("no host name was resolved before this start");
         } catch (IOException e) {
             LOG.warn("cannot read the last addresses of host names in {}: {}", hosts, e.toString());

@@ -183,6 +183,6 @@ final class ListeningSockets {
     private void close(InetAddress address) {
         sockets.remove(address)
                 .close()
-                .addListener(done -> LOG.debug("not listening for other nodes on {}", address));
+                .addListener(_ -> LOG.debug("not listening for other nodes on {}", address));
     }
 }

@@ -59,7 +59,7 @@ final class MtuProbe extends ChannelInboundHandlerAdapter {
         this.links = links;
         this.path = path;
         this.link = path.open();
-        var unused = links.resolve(path.address()).thenAcceptAsync(this::connect, links.loop);
+        var _ = links.resolve(path.address()).thenAcceptAsync(this::connect, links.loop);
     }
 
     private void connect(InetSocketAddress address) {
@@ -115,7 +115,7 @@ final class MtuProbe extends ChannelInboundHandlerAdapter {
     void close() {
         stage = Stage.ENDED;
         if (channel != null) {
-            var unused = channel.close();
+            var _ = channel.close();
         }
     }
 

@@ -118,7 +118,7 @@ final class PeerPath {
         address = next;
         if (next != null) {
             // Also where the peer dials first: the name service may be down when this node must.
-            var unused = links.resolve(next);
+            var _ = links.resolve(next);
         }
         dropsLargePackets = false;
         isSourceLeftToKernel = false;
@@ -192,7 +192,7 @@ final class PeerPath {
      */
     Optional<InetAddress> sourceFor(InetAddress target) {
         return links.ownAddress(this)
-                .filter(own -> !isSourceLeftToKernel)
+                .filter(_ -> !isSourceLeftToKernel)
                 .flatMap(own -> links.names.resolveNow(own.host()))
                 .filter(own -> own.getClass().isInstance(target))
                 .filter(own -> !own.isLoopbackAddress() || target.isLoopbackAddress());
@@ -233,7 +233,7 @@ final class PeerPath {
      * come last.
      */
     boolean isSecuring() {
-        return !connections.isEmpty() && connections.get(0).isSecuring();
+        return !connections.isEmpty() && connections.getFirst().isSecuring();
     }
 
     /** A connection of either side was established; it replaces one that the peer has dialled. */

@@ -46,7 +46,7 @@ final class StandInLoop extends SingleThreadIoEventLoop implements BlockingLoop 
 
     StandInLoop(IoEventLoopGroup group, Executor threads, IoHandlerFactory handler, String name) {
         super(group, threads, handler);
-        watch = new StallWatch<>(name + "-relief", work -> standIn());
+        watch = new StallWatch<>(name + "-relief", _ -> standIn());
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class HistoryProcess {
             HistoryServices services =
                     new HistoryServices(settings, new DaemonClient(link), handlers, host);
             services.start();
-            handlers.carryOut(LinkRequests.Stop.class, request -> services.close());
+            handlers.carryOut(LinkRequests.Stop.class, _ -> services.close());
             handlers.answer(LinkRequests.AskReport.class, request -> report(services, request));
             return services.report(false);
         } catch (IOException e) {

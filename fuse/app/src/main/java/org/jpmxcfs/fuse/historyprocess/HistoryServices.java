@@ -189,7 +189,7 @@ final class HistoryServices {
                                 findings,
                                 history,
                                 handlers)));
-        handlers.answer(Request.UpdateView.class, request -> history.updateView());
+        handlers.answer(Request.UpdateView.class, _ -> history.updateView());
         handlers.answer(LinkRequests.Check.class, this::check);
         handlers.answer(LinkRequests.Admit.class, this::admit);
     }

@@ -209,7 +209,7 @@ final class AllowList {
     /** A file without its objects, and without the name that it had before a move. */
     private static ChangedFile withOnlyEntries(ChangedFile file, List<SettingChange> entries) {
         return new ChangedFile(
-                file.pathBefore().map(former -> file.path()),
+                file.pathBefore().map(_ -> file.path()),
                 file.pathAfter(),
                 file.indexBefore(),
                 file.indexAfter(),

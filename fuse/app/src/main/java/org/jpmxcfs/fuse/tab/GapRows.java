@@ -32,11 +32,11 @@ final class GapRows {
             }
         }
         groups.addAll(Coverage.folded(withoutDifference));
-        groups.sort(Comparator.comparingLong(group -> group.get(0).firstIndex()));
+        groups.sort(Comparator.comparingLong(group -> group.getFirst().firstIndex()));
 
         List<Row> rows = new ArrayList<>(changes);
         for (List<Gap> group : groups) {
-            long first = group.get(0).firstIndex();
+            long first = group.getFirst().firstIndex();
             long newer = changes.stream().filter(row -> row.number() >= first).count();
             rows.add((int) newer, rowOf(group));
         }
@@ -46,7 +46,7 @@ final class GapRows {
     /** A row of several gaps lists each as a setting. */
     private static Row rowOf(List<Gap> gaps) {
         ZoneId zone = ZoneId.systemDefault();
-        Gap first = gaps.get(0);
+        Gap first = gaps.getFirst();
         String words = Coverage.words(gaps, zone);
         List<Setting> each =
                 gaps.stream().map(gap -> Setting.plain("gap", null, gap.words(zone))).toList();
@@ -66,7 +66,7 @@ final class GapRows {
                 List.of(),
                 "",
                 false,
-                first.isStart() ? 0 : gaps.get(gaps.size() - 1).toMillis() / 1_000,
+                first.isStart() ? 0 : gaps.getLast().toMillis() / 1_000,
                 "",
                 null,
                 List.of(),

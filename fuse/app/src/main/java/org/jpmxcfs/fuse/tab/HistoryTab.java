@@ -271,7 +271,7 @@ public record HistoryTab(
                 below.isPresent()
                         ? Optional.of(Moment.after(below.getAsLong() - 1))
                         : time(query.until(), 999);
-        return new ChangeFilter(time(query.since(), 0), until, Optional.empty(), path -> true);
+        return new ChangeFilter(time(query.since(), 0), until, Optional.empty(), _ -> true);
     }
 
     private static Optional<Moment> time(long seconds, long millis) {
@@ -370,7 +370,7 @@ public record HistoryTab(
         } catch (DependentChangesException refused) {
             throw withWayInTab(refused);
         }
-        String label = plan.changes().get(0).label();
+        String label = plan.changes().getFirst().label();
         String command =
                 "jpmxcfs undo "
                         + label
@@ -436,7 +436,7 @@ public record HistoryTab(
     private static RefusedException withWayInTab(DependentChangesException refused) {
         return refused.offer()
                 .filter(plan -> plan.changes().size() == 2)
-                .map(plan -> plan.changes().get(0).label())
+                .map(plan -> plan.changes().getFirst().label())
                 .map(newest ->
                         new RefusedException(
                                 refused.reason(),

@@ -121,7 +121,7 @@ final class InterfaceWords {
             return "SSH Keys of root";
         }
         boolean isNamed = key.kind().isGuest() || key.kind() == ObjectKind.GUEST_FIREWALL;
-        String name = file.guest().filter(guest -> isNamed).map(ChangedFile.Owner::name).orElse("");
+        String name = file.guest().filter(_ -> isNamed).map(ChangedFile.Owner::name).orElse("");
         return title(key) + (name.isEmpty() ? "" : " (" + name + ")");
     }
 
@@ -348,12 +348,14 @@ final class InterfaceWords {
         List<String> added = list.added().stream().map(shown).toList();
         List<String> removed = list.removed().stream().map(shown).toList();
         if (list.form() == ValueForm.LINES && added.size() == 1 && removed.size() == 1) {
-            if (added.get(0).equals(DISABLED + removed.get(0))) {
-                return label + " disabled: " + ValueText.ROW.of(removed.get(0));
+            if (added.getFirst().equals(DISABLED + removed.getFirst())) {
+                return label + " disabled: " + ValueText.ROW.of(removed.getFirst());
             }
-            return removed.get(0).equals(DISABLED + added.get(0))
-                    ? label + " enabled: " + ValueText.ROW.of(added.get(0))
-                    : label + " changed: " + ValueText.ROW.ofChange(removed.get(0), added.get(0));
+            return removed.getFirst().equals(DISABLED + added.getFirst())
+                    ? label + " enabled: " + ValueText.ROW.of(added.getFirst())
+                    : label
+                            + " changed: "
+                            + ValueText.ROW.ofChange(removed.getFirst(), added.getFirst());
         }
         String separator = list.form().hasLines() ? "; " : ", ";
         List<String> parts = new ArrayList<>();

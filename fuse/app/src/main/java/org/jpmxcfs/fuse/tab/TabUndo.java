@@ -98,6 +98,6 @@ public record TabUndo(
                 Stream.concat(change.before().stream(), change.after().stream())
                         .anyMatch(it -> row.needsRoot(it) || Disk.hostPath(name, it).isPresent());
         return Optional.of("Proxmox allows only root@pam to set %s".formatted(name))
-                .filter(reason -> needsRoot && !user.isRoot());
+                .filter(_ -> needsRoot && !user.isRoot());
     }
 }

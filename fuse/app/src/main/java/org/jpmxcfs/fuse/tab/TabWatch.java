@@ -52,8 +52,7 @@ public final class TabWatch implements AutoCloseable {
                     "tab-watch",
                     RENEW_EVERY.toNanos(),
                     this::look,
-                    (reason, cause) ->
-                            LOG.warn("the check of the History tab has failed: {}", reason));
+                    (reason, _) -> LOG.warn("the check of the History tab has failed: {}", reason));
 
     /** What the script has found. A run that does not end says nothing about the tab. */
     private volatile Optional<String> fault = Optional.empty();
@@ -91,7 +90,7 @@ public final class TabWatch implements AutoCloseable {
 
     /** What {@code health} says; empty if the tab works or is not installed. Any thread. */
     public Optional<String> warning() {
-        return fault.filter(reason -> !Files.notExists(script))
+        return fault.filter(_ -> !Files.notExists(script))
                 .map(reason -> "the History tab does not work: " + reason);
     }
 
@@ -140,8 +139,7 @@ public final class TabWatch implements AutoCloseable {
                 ProgramRun.of(List.of("perl", script.toString(), text), runMax.toSeconds());
         if (run.status() != 0) {
             // Warnings of Proxmox's modules come before the script's own line.
-            String reason =
-                    run.text().lines().reduce(script + " has failed", (first, last) -> last);
+            String reason = run.text().lines().reduce(script + " has failed", (_, last) -> last);
             fault = Optional.of(reason);
             throw new UserException(reason);
         }

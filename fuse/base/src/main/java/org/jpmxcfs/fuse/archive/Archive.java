@@ -343,7 +343,7 @@ public final class Archive implements AutoCloseable {
 
     /** Opens the records of a new archive, whose numbers begin after this one. */
     void createRecords(long coveredRecord) throws IOException {
-        recordedMillis = journal.stat().segments().get(0).startedMillis();
+        recordedMillis = journal.stat().segments().getFirst().startedMillis();
         open(coveredRecord);
     }
 

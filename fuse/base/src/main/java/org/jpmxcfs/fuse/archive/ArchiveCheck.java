@@ -96,7 +96,7 @@ public final class ArchiveCheck {
             }
             boolean isExplained = !inventory.unusable().isEmpty();
             if (faults.isEmpty() && open.entries().isStartLost()) {
-                Path oldest = open.records().stat().segments().get(0).file();
+                Path oldest = open.records().stat().segments().getFirst().file();
                 faults.add(fault(oldest, "follows a missing file", first, open));
             }
             for (Gap gap : inventory.gaps()) {
@@ -141,7 +141,7 @@ public final class ArchiveCheck {
         long fromMillis =
                 segments.stream()
                         .filter(segment -> segment.firstIndex() <= record)
-                        .reduce(segments.get(0), (earlier, later) -> later)
+                        .reduce(segments.getFirst(), (_, later) -> later)
                         .startedMillis();
         long lastIndex = open.entries().firstIndexFrom(record);
         String end =
@@ -170,12 +170,12 @@ public final class ArchiveCheck {
      * @return the dated names of the former files
      */
     public List<Path> repair(Instant now) throws IOException {
-        List<Fault> faults = faults(record -> {});
+        List<Fault> faults = faults(_ -> {});
         if (faults.stream().anyMatch(fault -> fault.file().equals(files.directory()))) {
             return DatedCopy.put(files.directory(), now).stream().toList();
         }
         files.noteOtherRecords(faults.stream().mapToLong(Fault::lastIndex).max().orElse(0));
-        List<Path> kept = new ArrayList<>(repairGaps(segments(), gap -> true, now));
+        List<Path> kept = new ArrayList<>(repairGaps(segments(), _ -> true, now));
         if (!files.exists() || !repairBase(now, kept)) {
             return DatedCopy.put(files.directory(), now).stream().toList();
         }
@@ -189,7 +189,7 @@ public final class ArchiveCheck {
         Optional<Gap> cut = Optional.empty();
         try (OpenArchive open = open()) {
             for (Gap gap :
-                    check(segments, open, record -> {}).gaps().stream().filter(isWanted).toList()) {
+                    check(segments, open, _ -> {}).gaps().stream().filter(isWanted).toList()) {
                 if (gap.isOpenEnded() || (gap.hasEntries() && isInJournal(gap.first(), open))) {
                     cut = Optional.of(gap);
                     break;

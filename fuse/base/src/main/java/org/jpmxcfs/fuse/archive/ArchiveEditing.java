@@ -50,13 +50,11 @@ public final class ArchiveEditing {
                 return true;
             }
             List<SegmentStat> segments = archive.state().get().records().segments();
-            if (segments.get(segments.size() - 1).firstIndex()
-                    <= archive.state().get().records().lastIndex()) {
+            if (segments.getLast().firstIndex() <= archive.state().get().records().lastIndex()) {
                 archive.closeRecords(); // opening begins a new segment
             }
             archive.openRecords();
-            archive.chain()
-                    .advance(archive.records(), archive.records().lastIndex(), nanos -> true);
+            archive.chain().advance(archive.records(), archive.records().lastIndex(), _ -> true);
             return edit.apply(archive.records(), archive.chain());
         } catch (StoppedException stopped) {
             return false;

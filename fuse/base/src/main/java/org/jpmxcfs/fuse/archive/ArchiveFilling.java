@@ -170,10 +170,10 @@ public final class ArchiveFilling {
     private void finishCopy(BooleanSupplier shouldStop) throws IOException {
         ChronicleJournal records = archive.records();
         records.sync(records.lastIndex());
-        archive.chain().advance(records, records.lastIndex(), nanos -> true);
+        archive.chain().advance(records, records.lastIndex(), _ -> true);
         boolean isMore = true;
         while (isMore) {
-            isMore = records.compressNext(nanos -> !shouldStop.getAsBoolean());
+            isMore = records.compressNext(_ -> !shouldStop.getAsBoolean());
         }
         archive.index(shouldStop);
         archive.readState();

@@ -61,7 +61,7 @@ public final class ArchiveProtection {
      * @param shouldStop is asked after each record, and may rest
      */
     public void check(Instant now, BooleanSupplier shouldStop) {
-        archive.attemptIf(known -> checkNote.isDue(now), () -> runCheck(now, shouldStop));
+        archive.attemptIf(_ -> checkNote.isDue(now), () -> runCheck(now, shouldStop));
     }
 
     private boolean runCheck(Instant now, BooleanSupplier shouldStop) throws IOException {

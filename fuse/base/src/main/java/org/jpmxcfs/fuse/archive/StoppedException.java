@@ -9,7 +9,7 @@ public final class StoppedException extends RuntimeException {
 
     /** A listener that asks after each entry whether to throw this. */
     public static ProgressListener when(BooleanSupplier shouldStop) {
-        return (done, all) -> {
+        return (_, _) -> {
             if (shouldStop.getAsBoolean()) {
                 throw new StoppedException();
             }

@@ -54,9 +54,9 @@ final class TreeKeeper {
             SegmentStat next = i + 1 < segments.size() ? segments.get(i + 1) : null;
             long end = next == null ? lastRecord + 1 : next.firstIndex();
             boolean hasTree = false;
-            while (!trees.isEmpty() && trees.get(0).record() < end) {
+            while (!trees.isEmpty() && trees.getFirst().record() < end) {
                 hasTree = true;
-                neededBytes = Math.max(DAILY_BYTES, trees.remove(0).diskBytes());
+                neededBytes = Math.max(DAILY_BYTES, trees.removeFirst().diskBytes());
                 allowedBytes = 0;
             }
             if (!hasTree

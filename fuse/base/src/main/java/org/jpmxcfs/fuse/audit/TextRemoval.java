@@ -98,7 +98,7 @@ public final class TextRemoval {
     }
 
     private void add(Text text) {
-        List<Text> ofProcess = byProcess.computeIfAbsent(text.pid(), pid -> new ArrayList<>());
+        List<Text> ofProcess = byProcess.computeIfAbsent(text.pid(), _ -> new ArrayList<>());
         if (!ofProcess.contains(text)) {
             ofProcess.add(text);
         }

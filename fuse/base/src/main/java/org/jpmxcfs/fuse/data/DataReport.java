@@ -60,7 +60,7 @@ public final class DataReport {
                             ? ""
                             : " and " + Plural.of(unusable.size() - 1, "other segment");
             findings.add(
-                    unusable.get(0)
+                    unusable.getFirst()
                             + others
                             + ": cannot be used (outdated, unreadable, or part of another journal)");
         }
@@ -186,7 +186,7 @@ public final class DataReport {
     /** The first gap that the repair leaves in the history. */
     public Optional<String> openGap() {
         return verdict.openGaps().stream()
-                .filter(gap -> verdict.keepsJournal())
+                .filter(_ -> verdict.keepsJournal())
                 .findFirst()
                 .map(Gap::sentence);
     }

@@ -311,7 +311,8 @@ public final class Examination {
     /** Finds substitutes for the entries of covered gaps, and returns the gaps that they fill. */
     private List<Gap> bridge(Depth depth) {
         List<Gap> gaps = verdict.openGaps();
-        if (depth != Depth.WHOLE && verdict.journalEnd() - gaps.get(0).first() > BRIDGED_AT_START) {
+        if (depth != Depth.WHOLE
+                && verdict.journalEnd() - gaps.getFirst().first() > BRIDGED_AT_START) {
             return List.of();
         }
         boolean isUsable = verdict.facts().database() == DatabaseVerdict.USABLE;

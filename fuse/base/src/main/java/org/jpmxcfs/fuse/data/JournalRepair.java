@@ -115,9 +115,9 @@ final class JournalRepair {
             throws IOException {
         if (!bridges.isEmpty() && marks.isPresent()) {
             // No other member may get a substitute.
-            marks.get().giveUpTo(bridges.get(bridges.size() - 1).lastIndex());
+            marks.get().giveUpTo(bridges.getLast().lastIndex());
         }
-        index.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
+        index.dropAfter(files.firstIndexMovedBy(gaps.getFirst()) - 1);
         kept.addAll(
                 files.fill(
                         gaps,

@@ -294,8 +294,7 @@ final class JournalSurvey {
             }
             long reached = DatabaseOrigin.requireIntact(database).position().appliedIndex();
             // A database ends before a transfer that is not committed.
-            return unreadable.get(unreadable.size() - 1).last() > reached
-                            || reached > inventory.lastIndex()
+            return unreadable.getLast().last() > reached || reached > inventory.lastIndex()
                     ? Optional.empty()
                     : BridgePlanner.plan(
                             entries(),

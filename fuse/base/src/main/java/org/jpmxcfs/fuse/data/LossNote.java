@@ -71,7 +71,7 @@ public final class LossNote {
 
     private Optional<String> lastLine() {
         try {
-            return Files.readString(file).lines().reduce((earlier, later) -> later);
+            return Files.readString(file).lines().reduce((_, later) -> later);
         } catch (IOException unreadable) {
             return Optional.of("the note of a loss cannot be read");
         }

@@ -118,7 +118,7 @@ public final class DaemonWait {
         try {
             wait.until(answer);
             return resultOf(answer);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         }

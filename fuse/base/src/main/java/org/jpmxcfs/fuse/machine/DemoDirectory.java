@@ -24,7 +24,7 @@ public record DemoDirectory(Path path) {
 
     private static Optional<Path> parentOfNode(Path path) {
         return Optional.ofNullable(path.getParent())
-                .filter(parent -> NODES.contains(path.getFileName().toString()));
+                .filter(_ -> NODES.contains(path.getFileName().toString()));
     }
 
     /** Whether root or this user has made a demo here. Others must not redirect a socket. */

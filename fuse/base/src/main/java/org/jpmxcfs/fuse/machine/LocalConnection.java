@@ -89,7 +89,7 @@ public final class LocalConnection implements AutoCloseable {
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<Void> watch =
                 end.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(late -> {
+                        .exceptionally(_ -> {
                             close();
                             return null;
                         });
@@ -109,7 +109,7 @@ public final class LocalConnection implements AutoCloseable {
     public void close() {
         try {
             channel.close();
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // The descriptor is released all the same.
         }
     }

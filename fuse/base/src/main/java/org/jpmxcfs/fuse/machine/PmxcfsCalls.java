@@ -115,7 +115,7 @@ public final class PmxcfsCalls {
             Started<PmxcfsState> newest = probe();
             try {
                 DaemonWait.awaitDone(newest.answer, FRESH_WITHIN.minus(newest.age()));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }
@@ -164,7 +164,7 @@ public final class PmxcfsCalls {
                 }
             }
             return DaemonWait.resultOf(answer);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             answer.cancel(false);
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for pmxcfs");

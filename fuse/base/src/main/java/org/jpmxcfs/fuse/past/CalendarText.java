@@ -227,7 +227,7 @@ final class CalendarText {
                     "has an %s time zone: write an offset, such as +0100"
                             .formatted(offsets.isEmpty() ? "unknown" : "ambiguous"));
         }
-        return time.toInstant(offsets.get(0));
+        return time.toInstant(offsets.getFirst());
     }
 
     /** The offsets of those zones that have a name at a time. */

@@ -121,7 +121,7 @@ public final class EntryCursor implements AutoCloseable {
                 throw e;
             }
             close();
-            long end = history.journal().segmentsOf(nextIndex, lastIndex).get(0).last();
+            long end = history.journal().segmentsOf(nextIndex, lastIndex).getFirst().last();
             return missingUpTo(end, Cause.DAMAGED);
         }
     }

@@ -89,7 +89,7 @@ public final class PastMoment {
 
     /** Why a file or directory may have been different at this moment; empty if it was not. */
     public List<String> warnings(String path) {
-        return warnings(path, any -> true);
+        return warnings(path, _ -> true);
     }
 
     /** The same for a user who may not learn the names of all files. */

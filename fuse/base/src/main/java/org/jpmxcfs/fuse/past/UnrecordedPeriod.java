@@ -162,7 +162,7 @@ public record UnrecordedPeriod(
         unchanged.removeAll(doubtful);
         return new UnrecordedPeriod(
                 fromMillis,
-                OptionalLong.of(transfers.get(transfers.size() - 1).timeMillis()),
+                OptionalLong.of(transfers.getLast().timeMillis()),
                 Optional.empty(),
                 transfers.stream()
                         .map(transfer -> transfer.takeover().begun().reason())

@@ -69,7 +69,7 @@ final class BaseKeeper {
             if (!hasBaseAt(index)) {
                 replayTo(base, base, index, shouldStop);
             }
-        } catch (StoppedException e) {
+        } catch (StoppedException _) {
             if (!mayWait.getAsBoolean()) {
                 copyPresentTree(
                         "new journal entries arrive faster than old ones can be merged into base.db");

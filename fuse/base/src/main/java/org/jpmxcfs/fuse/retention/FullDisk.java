@@ -178,7 +178,7 @@ final class FullDisk {
     /** Only an ended segment can be deleted, and the next one needs some of the last space. */
     private void endLargeSegment(DiskLimits disk) {
         List<SegmentStat> segments = journal.stat().segments();
-        long newestBytes = segments.get(segments.size() - 1).diskBytes();
+        long newestBytes = segments.getLast().diskBytes();
         long endedBytes = journal.stat().diskBytes() - newestBytes;
         if (newestBytes > Math.max(Math.max(ENDED_BYTES_MIN, endedBytes), disk.freeBytes() / 2)) {
             journal.endSegment();
@@ -258,7 +258,7 @@ final class FullDisk {
     }
 
     private static long freedBytes(List<BaseKeeper.Cut> cuts) {
-        return cuts.isEmpty() ? 0 : cuts.get(cuts.size() - 1).freedBytes();
+        return cuts.isEmpty() ? 0 : cuts.getLast().freedBytes();
     }
 
     private void giveUpSegments(List<BaseKeeper.Cut> cuts, long bytes, DiskLimits disk)

@@ -22,12 +22,12 @@ public record HistoryReach(Duration present, Optional<Duration> expected, String
     /** Judges by the sizes and ages of the segments. */
     static HistoryReach of(
             History limits, JournalStat journal, Optional<Archive.State> archive, long nowMillis) {
-        long oldestMillis = journal.segments().get(0).startedMillis();
+        long oldestMillis = journal.segments().getFirst().startedMillis();
         if (archive.isPresent() && archive.get().lastIndex() + 1 >= journal.firstIndex()) {
             oldestMillis =
                     Math.min(
                             oldestMillis,
-                            archive.get().records().segments().get(0).startedMillis());
+                            archive.get().records().segments().getFirst().startedMillis());
         }
         Duration present = Duration.ofMillis(Math.max(0, nowMillis - oldestMillis));
         long shareBytes = limits.archiveBytesMax();
@@ -48,10 +48,10 @@ public record HistoryReach(Duration present, Optional<Duration> expected, String
 
     /** The newest segment is left out, because it is not compressed yet. */
     private static Optional<Duration> timeToFill(List<SegmentStat> segments, long bytes) {
-        SegmentStat newest = segments.get(segments.size() - 1);
+        SegmentStat newest = segments.getLast();
         long endedBytes =
                 segments.stream().mapToLong(SegmentStat::diskBytes).sum() - newest.diskBytes();
-        long millis = newest.startedMillis() - segments.get(0).startedMillis();
+        long millis = newest.startedMillis() - segments.getFirst().startedMillis();
         return endedBytes == 0 || millis <= 0
                 ? Optional.empty()
                 : Optional.of(Duration.ofMillis((long) ((double) millis * bytes / endedBytes)));

@@ -12,5 +12,5 @@ import java.util.function.LongUnaryOperator;
  *     and returns whether that is in force; it may take a further call
  */
 public record JournalPeers(LongUnaryOperator keptFrom, LongPredicate withholdUpTo) {
-    public static final JournalPeers NONE = new JournalPeers(index -> index, index -> true);
+    public static final JournalPeers NONE = new JournalPeers(index -> index, _ -> true);
 }

@@ -91,7 +91,7 @@ final class LiveRepair {
     private static boolean hasKeptSegments(DataDirectory data) {
         try {
             return data.archive().exists() && !JournalFiles.keptIn(data.journal()).isEmpty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }
@@ -163,7 +163,7 @@ final class LiveRepair {
         List<EntryRange> replaced = bridges.stream().map(Bridge::entries).toList();
         requireEnded(files, gaps, replaced);
         if (!replaced.isEmpty()) {
-            withholdUpTo(replaced.get(replaced.size() - 1).last());
+            withholdUpTo(replaced.getLast().last());
         }
 
         materializer.baseLock().lock();
@@ -172,7 +172,7 @@ final class LiveRepair {
                 if (journal.firstIndex() != firstIndex) {
                     throw new StoppedException(); // old entries were deleted meanwhile
                 }
-                indexing.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
+                indexing.dropAfter(files.firstIndexMovedBy(gaps.getFirst()) - 1);
                 if (rewrite == null) {
                     rewrite = new Rewrite();
                 }

@@ -71,7 +71,7 @@ public record BackupTarget(Path file, Format format) {
         }
         // Files of unknown origin never replace each other under that name. A tree that nothing
         // identifies keeps only the first, because it cannot recognize its own exports.
-        return next.map(known -> DatedCopy.free(kept));
+        return next.map(_ -> DatedCopy.free(kept));
     }
 
     private static String label(Optional<BackupOrigin> origin) {

@@ -54,8 +54,7 @@ public final class ControlServer implements AutoCloseable {
                         "control-watch",
                         LOOK_EVERY.toNanos(),
                         this::keepOpen,
-                        (reason, cause) ->
-                                LOG.warn("commands cannot reach this daemon: {}", reason));
+                        (reason, _) -> LOG.warn("commands cannot reach this daemon: {}", reason));
     }
 
     /**

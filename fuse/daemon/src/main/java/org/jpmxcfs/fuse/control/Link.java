@@ -190,7 +190,7 @@ public final class Link {
         long number = numbers.incrementAndGet();
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         unanswered.put(number, reply);
-        reply.whenComplete((line, failure) -> unanswered.remove(number));
+        reply.whenComplete((_, _) -> unanswered.remove(number));
         if (hasEnded) {
             reply.completeExceptionally(ended());
         } else {

@@ -61,7 +61,7 @@ public final class LostTree {
             throws IOException {
         return history.transfers().stream()
                 .filter(transfer -> changes(transfer, kind))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .filter(transfer -> !transfer.takeover().isOfDamage());
     }
 
@@ -71,7 +71,7 @@ public final class LostTree {
 
     private static boolean isChangedAfter(long index, Predicate<String> kind, LiveHistory history)
             throws IOException {
-        Selection wanted = new Selection(by -> true, kind);
+        Selection wanted = new Selection(_ -> true, kind);
         AtomicBoolean isChanged = new AtomicBoolean();
         history.forEach(
                 "",

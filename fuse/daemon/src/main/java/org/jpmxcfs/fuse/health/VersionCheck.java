@@ -39,7 +39,7 @@ final class VersionCheck {
                     DaemonCommands.ofProcess(pid, Path.of(daemon.mountPoint()), data).restart();
             return add(health, daemon.version(), newer.get(), restart, Instant.now());
         }
-        newer = unit.flatMap(name -> newerIn(Installation.PACKAGE, daemon));
+        newer = unit.flatMap(_ -> newerIn(Installation.PACKAGE, daemon));
         if (newer.isPresent()) {
             String install =
                     "'%s %s'"

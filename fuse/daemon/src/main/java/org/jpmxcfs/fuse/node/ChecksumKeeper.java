@@ -39,7 +39,7 @@ final class ChecksumKeeper implements TreeListener, AutoCloseable {
                     "checksum",
                     RETRY_NANOS,
                     this::restartIfDue,
-                    (reason, failure) -> LOG.warn("{}; retrying", reason));
+                    (reason, _) -> LOG.warn("{}; retrying", reason));
     private volatile long lostNanos; // when the checksum last became unknown, or the node started
     private long submittedNanos; // of the last restart; only for the thread of the task
 

@@ -18,7 +18,7 @@ record HealthShortcut(NodeConfig config, Supplier<Health> health) {
     /** Empty for another command, another mount, further options, or an output in colours. */
     Optional<Request.Output> answer(Request.Run run) {
         List<String> words = new ArrayList<>(run.words());
-        if (words.isEmpty() || !words.remove(0).equals("health")) {
+        if (words.isEmpty() || !words.removeFirst().equals("health")) {
             return Optional.empty();
         }
         boolean asJson = words.remove("--json");

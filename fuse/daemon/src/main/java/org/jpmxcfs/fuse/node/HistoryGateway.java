@@ -202,7 +202,7 @@ final class HistoryGateway implements AutoCloseable {
     Report report(Duration wait) {
         Optional<Report> report = supervisor.ready().flatMap(child -> child.report(wait));
         String trouble = status().trouble();
-        return report.filter(any -> trouble.isEmpty()).orElseGet(() -> withoutProcess(trouble));
+        return report.filter(_ -> trouble.isEmpty()).orElseGet(() -> withoutProcess(trouble));
     }
 
     private Report withoutProcess(String trouble) {
@@ -217,7 +217,7 @@ final class HistoryGateway implements AutoCloseable {
                 wanted.syslog()
                         .map(path -> new NodeStatus.Audit(path.toString(), 0, trouble))
                         .orElse(null),
-                wanted.web().map(address -> new NodeStatus.Server("", trouble)).orElse(null),
+                wanted.web().map(_ -> new NodeStatus.Server("", trouble)).orElse(null),
                 wanted.dailyMail()
                         .map(time -> new NodeStatus.Mail(time.toString(), trouble))
                         .orElse(null),

@@ -20,7 +20,7 @@ import org.jpmxcfs.materializer.history.Selection;
 /** Who has changed which path since a trial began, as far as this node's history knows it. */
 final class TrialEdits {
     private static final Selection WITHOUT_STATE =
-            new Selection(by -> true, path -> !BackgroundPaths.isOfServices(path));
+            new Selection(_ -> true, path -> !BackgroundPaths.isOfServices(path));
 
     private final AuthorText authorText = new AuthorText();
     private final Map<String, Set<String>> authorsByPath = new TreeMap<>();
@@ -87,7 +87,7 @@ final class TrialEdits {
         if (isCreation && !authorsByPath.containsKey(path)) {
             created.add(path);
         }
-        authorsByPath.computeIfAbsent(path, first -> new LinkedHashSet<>()).add(author);
+        authorsByPath.computeIfAbsent(path, _ -> new LinkedHashSet<>()).add(author);
     }
 
     private String authorOf(PathChange change, NodeNames nodes) {

@@ -76,7 +76,7 @@ final class CheckpointLog {
 
     /** The entry from which on a checkpoint has all lines. */
     private static long firstCovered(List<LogLine> stored) {
-        return stored.size() < ClusterLog.LINES_MAX ? 0 : stored.get(0).index();
+        return stored.size() < ClusterLog.LINES_MAX ? 0 : stored.getFirst().index();
     }
 
     /** Removes the uids, because an archive numbers its lines itself. */

@@ -195,7 +195,7 @@ public final class LogSearch implements AutoCloseable {
     /** The lines that the database lacks, with the uids that they will have there. */
     private List<LogLine> unstoredLines() throws IOException {
         List<LogLine> lines = new ArrayList<>();
-        long uid = table.isEmpty() ? 0 : table.get(table.size() - 1).uid();
+        long uid = table.isEmpty() ? 0 : table.getLast().uid();
         for (EntryRange range : journal().segmentsOf(storedIndex + 1, searchedIndex)) {
             for (LogLine line : read(() -> linesOf(range))) {
                 if (!line.isBookkeeping()) {
@@ -208,11 +208,11 @@ public final class LogSearch implements AutoCloseable {
 
     /** The parts before the table. Call {@link #recentParts} first. */
     private List<Part> olderParts() throws IOException {
-        boolean isTableComplete = table.isEmpty() ? storedIndex > 0 : table.get(0).uid() == 1;
+        boolean isTableComplete = table.isEmpty() ? storedIndex > 0 : table.getFirst().uid() == 1;
         if (isTableComplete || !hasJournal()) {
             return List.of();
         }
-        long tableStart = table.isEmpty() ? 1 : table.get(0).index();
+        long tableStart = table.isEmpty() ? 1 : table.getFirst().index();
         if (!table.isEmpty() && sinceIndex() >= tableStart) {
             hasSkippedOlder = true;
             return List.of();
@@ -268,7 +268,7 @@ public final class LogSearch implements AutoCloseable {
     /** The lines before an entry that is not after the journal's first. */
     private List<Part> partsBefore(long index) throws IOException {
         List<LogLine> ofBase = read(() -> linesBefore(index, data.base()));
-        long end = ofBase.isEmpty() ? index : ofBase.get(0).index();
+        long end = ofBase.isEmpty() ? index : ofBase.getFirst().index();
         Optional<LogLine> next =
                 Stream.concat(ofBase.stream(), table.stream())
                         .findFirst()
@@ -306,7 +306,7 @@ public final class LogSearch implements AutoCloseable {
      *     journal
      */
     private List<LogLine> noteDeletedLogins(long index, Optional<LogLine> next) throws IOException {
-        long journalMillis = journal().stat().segments().get(0).startedMillis();
+        long journalMillis = journal().stat().segments().getFirst().startedMillis();
         Instant start =
                 Instant.ofEpochMilli(
                         next.map(line -> line.timeSeconds() * 1_000).orElse(journalMillis));

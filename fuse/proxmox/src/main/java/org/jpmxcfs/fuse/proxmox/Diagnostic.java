@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  */
 public record Diagnostic(int line, Kind kind, String message) {
     /** For callers that want only the content of a file. */
-    static final Consumer<Diagnostic> DISCARD = diagnostic -> {};
+    static final Consumer<Diagnostic> DISCARD = _ -> {};
 
     public enum Kind {
         IGNORED,

@@ -132,7 +132,7 @@ public final class GuestIdentity {
     private Optional<Option> meta(String section) {
         return options(section)
                 .filter(option -> option.field().name().equals(META))
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     private List<String> members(String section) {

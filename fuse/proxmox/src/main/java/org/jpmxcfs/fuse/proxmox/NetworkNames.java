@@ -119,7 +119,7 @@ final class NetworkNames {
         try {
             lines = Files.readAllLines(Path.of(file), StandardCharsets.ISO_8859_1);
         } catch (IOException missing) {
-            return name -> true;
+            return _ -> true;
         }
         Set<String> names = new HashSet<>();
         Matcher entry = Pattern.compile(form).matcher("");

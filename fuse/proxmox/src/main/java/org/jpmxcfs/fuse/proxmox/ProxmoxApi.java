@@ -196,7 +196,7 @@ public final class ProxmoxApi {
             // Warnings come first.
             return lines.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(StatusJson.parse(lines.get(lines.size() - 1)));
+                    : Optional.of(StatusJson.parse(lines.getLast()));
         } catch (IOException unknown) {
             return Optional.empty();
         }

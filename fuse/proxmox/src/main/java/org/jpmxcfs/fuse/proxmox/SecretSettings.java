@@ -322,7 +322,7 @@ public final class SecretSettings {
         }
         List<Place> joined = new ArrayList<>();
         for (Place place : places.stream().sorted(Comparator.comparingInt(Place::start)).toList()) {
-            Place last = joined.isEmpty() ? null : joined.get(joined.size() - 1);
+            Place last = joined.isEmpty() ? null : joined.getLast();
             if (last == null || last.end < place.start) {
                 joined.add(place);
             } else if (last.end < place.end) {

@@ -51,9 +51,9 @@ public final class BackgroundReads<K, V> {
     private void begin(K key, Supplier<V> read) {
         CompletableFuture<V> result = CompletableFuture.supplyAsync(read, reader);
         reads.put(key, result);
-        var unused =
+        var _ =
                 result.whenCompleteAsync(
-                        (value, failure) -> {
+                        (_, _) -> {
                             step.run();
                             reads.remove(key);
                         },

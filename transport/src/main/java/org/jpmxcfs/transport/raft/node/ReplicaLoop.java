@@ -247,7 +247,7 @@ final class ReplicaLoop {
     CompletableFuture<Set<Long>> carriedOut(Set<Long> requests) {
         // Check on the loop without delay: each new request displaces the record of an old one.
         return CompletableFuture.completedFuture(requests)
-                .thenComposeAsync(ids -> firstApplied.thenApply(none -> done(ids)), this::execute);
+                .thenComposeAsync(ids -> firstApplied.thenApply(_ -> done(ids)), this::execute);
     }
 
     private Set<Long> done(Set<Long> requests) {
@@ -575,7 +575,7 @@ final class ReplicaLoop {
     /** Reports a failure with a delay, so that a repeated failure costs little. */
     private void stepLater(Input input, long millis) {
         Replica asking = replica;
-        var unused =
+        var _ =
                 loop.schedule(
                         () -> runFor(asking, () -> step(input)), millis, TimeUnit.MILLISECONDS);
     }
@@ -789,7 +789,7 @@ final class ReplicaLoop {
 
     private void resumeLater() {
         ReplicaStorage failed = storage;
-        var unused = loop.schedule(() -> resume(failed), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(() -> resume(failed), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void resume(ReplicaStorage failed) {

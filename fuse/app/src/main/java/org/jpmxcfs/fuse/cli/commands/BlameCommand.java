@@ -122,7 +122,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
         if (present.isEmpty() && subject instanceof Subject.OfPath) {
             history.suggestLongerPaths(subject);
         }
-        warn(history.warningsOfSettings(subject, moment, any -> true));
+        warn(history.warningsOfSettings(subject, moment, _ -> true));
         if (at == null) {
             warnUnlessRecording(history.recording());
         }

@@ -83,7 +83,7 @@ public final class QueryCommand extends PrintingCommand {
             throws IOException {
         Optional<PastMoment> moment = history.locate(Optional.ofNullable(at));
         history.view(); // may take long, and shows progress
-        warn(history.warningsOfSettings(Subject.OfPath.EVERYTHING, moment, any -> true));
+        warn(history.warningsOfSettings(Subject.OfPath.EVERYTHING, moment, _ -> true));
         if (at == null) {
             warnUnlessRecording(history.recording());
         }

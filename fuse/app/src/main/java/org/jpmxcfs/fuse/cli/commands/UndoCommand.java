@@ -124,7 +124,7 @@ public final class UndoCommand extends PrintingCommand {
         } else if (words.size() > 1 && since.isPresent()) {
             throw misuse("--since takes the place of the changes; give at most one guest or path");
         }
-        Optional<String> last = words.stream().reduce((earlier, later) -> later);
+        Optional<String> last = words.stream().reduce((_, later) -> later);
         List<Moment> leading = new ArrayList<>();
         for (String word : words.subList(0, Math.max(0, words.size() - 1))) {
             leading.add(
@@ -133,7 +133,7 @@ public final class UndoCommand extends PrintingCommand {
                                     misuse("give the ID or number of a change before the path")));
         }
         Optional<Moment> lastChange =
-                last.flatMap(Moment::parseChange).filter(any -> since.isEmpty());
+                last.flatMap(Moment::parseChange).filter(_ -> since.isEmpty());
         TreePath treePath =
                 last.isPresent() && lastChange.isEmpty()
                         ? TreePath.of(last.get())
@@ -147,8 +147,8 @@ public final class UndoCommand extends PrintingCommand {
                 lastChange.isPresent()
                         && (leading.isEmpty() || !namesSubject(mount, treePath.name()));
         List<Moment> changes = new ArrayList<>(leading);
-        lastChange.filter(any -> endsWithChange).ifPresent(changes::add);
-        Optional<String> named = last.filter(any -> !endsWithChange);
+        lastChange.filter(_ -> endsWithChange).ifPresent(changes::add);
+        Optional<String> named = last.filter(_ -> !endsWithChange);
         if (since.isPresent() || by.isPresent() || changes.size() > 1) {
             requireSelection(changes);
             UndoSelection selection =
@@ -226,7 +226,7 @@ public final class UndoCommand extends PrintingCommand {
             requireNoGuest(history, words.get(i));
         }
         ChangeFilter filter =
-                new ChangeFilter(history.bound(since), history.bound(until), by, any -> true);
+                new ChangeFilter(history.bound(since), history.bound(until), by, _ -> true);
         Subject subject = Subject.OfPath.EVERYTHING;
         if (named.isPresent()) {
             subject = history.subject(named.get(), treePath, OptionalLong.empty());
@@ -270,7 +270,7 @@ public final class UndoCommand extends PrintingCommand {
     /** Lists the changes of a guest or a path if the word is that. Returns whether it is. */
     private boolean listsChoices(HistoryReader history, Optional<Moment> change, String treePath)
             throws IOException {
-        String given = words.get(0);
+        String given = words.getFirst();
         if (change.isEmpty()) {
             list(history, history.subject(given, treePath, OptionalLong.empty()));
             return true;
@@ -302,11 +302,11 @@ public final class UndoCommand extends PrintingCommand {
     }
 
     private void list(HistoryReader history, Subject subject) throws IOException {
-        String given = Printable.line(words.get(0));
+        String given = Printable.line(words.getFirst());
         Optional<ChangeHead> newest = print(history, subject);
         if (newest.isEmpty()) {
             history.suggestLongerPaths(subject);
-            throw notFound(words.get(0));
+            throw notFound(words.getFirst());
         }
         String advice =
                 "choose one of these changes, as in 'jpmxcfs undo %s'"
@@ -336,6 +336,6 @@ public final class UndoCommand extends PrintingCommand {
                         RemovedVersions.none());
         changes.forEach(output::add);
         output.finish();
-        return changes.stream().map(Change::head).reduce((older, newer) -> newer);
+        return changes.stream().map(Change::head).reduce((_, newer) -> newer);
     }
 }

@@ -154,7 +154,7 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
 
     private static int call(ParseResult parsed, HostedRun run) throws Exception {
         List<CommandLine> given = parsed.asCommandLineList();
-        CommandLine line = given.get(given.size() - 1);
+        CommandLine line = given.getLast();
         Object command = line.getCommand();
         boolean wantsHelp =
                 given.stream()

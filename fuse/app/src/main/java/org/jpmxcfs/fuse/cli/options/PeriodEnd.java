@@ -25,7 +25,7 @@ public final class PeriodEnd {
         }
         if (since.asTime().isPresent() && until.asTime().isPresent()) {
             Instant start = since.asTime().get();
-            String text = spec.findOption("--until").stringValues().get(0);
+            String text = spec.findOption("--until").stringValues().getFirst();
             Instant end =
                     new TimeText(InstantSource.system(), ZoneId.systemDefault())
                             .parseEnd(text, start);

@@ -48,11 +48,11 @@ record FindEndpoint(ApiContext context, GuestNames names) {
                 Rank ofText = whole.endsWith('/' + text) ? Rank.LAST_NAME : Rank.PART;
                 return Stream.of(
                         Match.of(whole, path, Rank.PATH),
-                        Optional.of(new Match(ofText, whole)).filter(it -> whole.contains(text)));
+                        Optional.of(new Match(ofText, whole)).filter(_ -> whole.contains(text)));
             }
             String lastName = whole.substring(whole.lastIndexOf('/') + 1);
             return Stream.of(
-                    Optional.of(new Match(Rank.PATH, whole)).filter(it -> whole.equals(path)),
+                    Optional.of(new Match(Rank.PATH, whole)).filter(_ -> whole.equals(path)),
                     Match.of(lastName, text, Rank.LAST_NAME));
         }
 
@@ -60,7 +60,7 @@ record FindEndpoint(ApiContext context, GuestNames names) {
         Stream<Optional<Match>> inGuest(long id, String name) {
             return Stream.of(
                     Optional.of(new Match(Rank.GUEST, text))
-                            .filter(it -> text.equals(Long.toString(id))),
+                            .filter(_ -> text.equals(Long.toString(id))),
                     Optional.ofNullable(name).flatMap(it -> Match.of(lower(it), text, Rank.GUEST)));
         }
     }
@@ -79,7 +79,7 @@ record FindEndpoint(ApiContext context, GuestNames names) {
                     true,
                     (path, entry) ->
                             hit(query, tree, path, entry)
-                                    .filter(hit -> request.maySee(path))
+                                    .filter(_ -> request.maySee(path))
                                     .ifPresent(hits::add));
         }
         ObjectNode answer = ApiJson.object();

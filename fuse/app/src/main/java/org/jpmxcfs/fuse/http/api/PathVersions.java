@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -90,11 +89,7 @@ final class PathVersions {
     /** The versions of the changes before an entry, newest first. */
     List<Version> before(long index, int count) throws IOException {
         ChangeQuery earlier = ChangePage.before(OptionalLong.of(index), query, history);
-        List<Version> versions =
-                new ArrayList<>(
-                        history.newestChanges(earlier, count).stream().map(Version::new).toList());
-        Collections.reverse(versions);
-        return versions;
+        return history.newestChanges(earlier, count).reversed().stream().map(Version::new).toList();
     }
 
     /** The newest version after an entry; empty if no change has led to it. */

@@ -52,7 +52,7 @@ final class StepJson {
         }
         history.view().guests().withId(path.id()).stream()
                 .filter(guest -> new Subject.OfGuest(guest).mayHave(step.index()))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .filter(guest -> !guest.name().isEmpty())
                 .ifPresent(guest -> json.put("guestName", guest.name()));
     }

@@ -171,7 +171,7 @@ public final class DirectoryEvents implements AutoCloseable {
         isClosed = true;
         try {
             Libc.awaitEnd(ended, () -> List.of(threadId), Long.MAX_VALUE);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -40,7 +40,7 @@ public final class ResidentMemory implements AutoCloseable {
                     "memory",
                     RELEASE_EVERY_NANOS,
                     this::release,
-                    (reason, failure) -> LOG.warn("unused memory is not released: {}", reason));
+                    (reason, _) -> LOG.warn("unused memory is not released: {}", reason));
 
     private ResidentMemory(boolean isLocked) {
         this.isLocked = isLocked;

@@ -32,7 +32,7 @@ public record RestartTimeout(
     /** Extends the timeout, and renews that on a thread that ends with the process. */
     public void start() {
         extension.accept(EXTENSION);
-        new BackgroundTask("restart-timeout", PERIOD.toNanos(), this::renew, (reason, e) -> {})
+        new BackgroundTask("restart-timeout", PERIOD.toNanos(), this::renew, (_, _) -> {})
                 .startAfter(PERIOD.toNanos());
     }
 

@@ -76,7 +76,7 @@ final class SettingsFile {
     Optional<String> get(String name) {
         return parts.stream()
                 .filter(part -> part.name.equals(name))
-                .reduce((earlier, last) -> last)
+                .reduce((_, last) -> last)
                 .map(part -> Names.toText(part.value).replace('\n', ' ').strip());
     }
 

@@ -33,7 +33,7 @@ final class PresentGuests {
 
     private static void add(
             Map<String, List<GuestPath>> index, Collection<String> keys, GuestPath path) {
-        keys.forEach(key -> index.computeIfAbsent(key, absent -> new ArrayList<>()).add(path));
+        keys.forEach(key -> index.computeIfAbsent(key, _ -> new ArrayList<>()).add(path));
     }
 
     private static List<String> identitiesOf(GuestDefinition config) {

@@ -154,7 +154,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
             overflowed();
         }
         newest.put(process, event);
-        events.computeIfAbsent(path, first -> new ArrayList<>()).add(event);
+        events.computeIfAbsent(path, _ -> new ArrayList<>()).add(event);
         notifyAll();
     }
 

@@ -45,7 +45,7 @@ final class LogCopier implements AutoCloseable {
                     "log-copy",
                     POLL_NANOS,
                     this::copy,
-                    (reason, failure) ->
+                    (reason, _) ->
                             LOG.warn("the cluster log is not recorded, trying again: {}", reason));
     private long ringReadNanos;
     private long beforeRestartNanos; // of the last poll that found no bare restart

@@ -155,7 +155,7 @@ final class LoggedUsers {
     private static Optional<Author> only(Stream<Author> authors) {
         List<Author> all = authors.toList();
         return all.stream().map(Author::apiUser).collect(Collectors.toSet()).size() == 1
-                ? Optional.of(all.get(0))
+                ? Optional.of(all.getFirst())
                 : Optional.empty();
     }
 }

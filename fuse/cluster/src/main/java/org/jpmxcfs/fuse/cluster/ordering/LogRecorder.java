@@ -94,14 +94,14 @@ public final class LogRecorder {
         for (LogLine line : lines) {
             if (isCopied.test(line)) {
                 unmatched
-                        .computeIfAbsent(Id.withoutUid(line), id -> new ArrayList<>(1))
+                        .computeIfAbsent(Id.withoutUid(line), _ -> new ArrayList<>(1))
                         .add(line.text());
             }
         }
         hasEarlierLines = !unmatched.isEmpty();
         isDetached = hasEarlierLines;
         boolean hasDropped = stored.droppedThrough() > 0 && !lines.isEmpty();
-        forgottenSeconds = hasDropped ? lines.get(lines.size() - 1).timeSeconds() : -1;
+        forgottenSeconds = hasDropped ? lines.getLast().timeSeconds() : -1;
     }
 
     /**
@@ -123,12 +123,14 @@ public final class LogRecorder {
 
     /** Whether the ring has only the first line of a restarted daemon, which would follow a gap. */
     public boolean isBareRestart(List<LogLine> ring) {
-        return ring.size() == 1 && ring.get(0).uid() == 1 && (hasEarlierLines || !known.isEmpty());
+        return ring.size() == 1
+                && ring.getFirst().uid() == 1
+                && (hasEarlierLines || !known.isEmpty());
     }
 
     /** Whether the newest lines of the ring, oldest first, follow the recorded ones directly. */
     public boolean isContinuedBy(List<LogLine> newest) {
-        if (newest.isEmpty() || !known.contains(Id.of(newest.get(0)))) {
+        if (newest.isEmpty() || !known.contains(Id.of(newest.getFirst()))) {
             return false;
         }
         List<Fresh> fresh = freshLinesOf(newest);
@@ -152,10 +154,10 @@ public final class LogRecorder {
     public boolean record(List<LogLine> ring, boolean isWatched) throws IOException {
         recognizeStored(ring);
         List<Fresh> fresh = freshLinesOf(ring);
-        boolean isSeamless = isWatched && !ring.isEmpty() && ring.get(0).uid() == 1;
+        boolean isSeamless = isWatched && !ring.isEmpty() && ring.getFirst().uid() == 1;
         if (!fresh.isEmpty()) {
             boolean isDoubtful =
-                    mayFollowStop(fresh) || (!isSeamless && mayFollowGap(ring, fresh.get(0)));
+                    mayFollowStop(fresh) || (!isSeamless && mayFollowGap(ring, fresh.getFirst()));
             if (!append(fresh, isDoubtful)) {
                 return false;
             }
@@ -182,7 +184,7 @@ public final class LogRecorder {
     }
 
     private boolean append(List<Fresh> lines, boolean mayFollowGap) throws IOException {
-        if (mayFollowGap && !appendGap(lines.get(0).line, POSSIBLE_GAP)) {
+        if (mayFollowGap && !appendGap(lines.getFirst().line, POSSIBLE_GAP)) {
             return false;
         }
         isDetached &= !mayFollowGap;

@@ -46,7 +46,7 @@ public final class UnsharedLines {
         List<LogLine> own = ring.stream().filter(line -> line.node().equals(node)).toList();
         own.stream()
                 .filter(line -> line.uid() == 1)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .filter(start -> start.timeSeconds() != startSeconds)
                 .ifPresent(this::noteStart);
         if (own.stream().anyMatch(line -> line.isGap() && line.timeSeconds() >= startSeconds)) {
@@ -55,7 +55,7 @@ public final class UnsharedLines {
         if (ring.isEmpty() || recordedSeconds == 0) {
             return;
         }
-        long sharedSeconds = Math.max(ring.get(0).timeSeconds(), lastBeforeStart(own));
+        long sharedSeconds = Math.max(ring.getFirst().timeSeconds(), lastBeforeStart(own));
         if (recordedSeconds > sharedSeconds + TOLERANCE_SECONDS) {
             String text =
                     "missing on other nodes: the last lines of %s before its restart; see 'jpmxcfs log' there"

@@ -41,7 +41,7 @@ final class ChangeEvents {
                 all.add(object(ObjectFile.keyOf(GuestPath.parse(file.path())), file, List.of()));
             }
             for (List<ObjectChange> sections : byObject(file)) {
-                all.add(object(sections.get(0).key().withSection(""), file, sections));
+                all.add(object(sections.getFirst().key().withSection(""), file, sections));
             }
         }
         return all;
@@ -56,7 +56,7 @@ final class ChangeEvents {
             if (!key.equals(last) || section.key().equals(key)) {
                 objects.add(new ArrayList<>());
             }
-            objects.get(objects.size() - 1).add(section);
+            objects.getLast().add(section);
             last = key;
         }
         return objects;
@@ -80,14 +80,14 @@ final class ChangeEvents {
         if (key.kind().isFirewall()) {
             return FirewallEvents.of(change.head(), sections);
         }
-        List<Event.CleanedUp> cleanups = cleanupsIn(sections.get(0));
+        List<Event.CleanedUp> cleanups = cleanupsIn(sections.getFirst());
         if (!cleanups.isEmpty()) {
-            return withCleanups(sections.get(0), cleanups);
+            return withCleanups(sections.getFirst(), cleanups);
         }
         if (key.isImplicit()) {
             return sections.stream().map(ChangeEvents::ofSection).toList();
         }
-        ObjectChange own = sections.get(0);
+        ObjectChange own = sections.getFirst();
         return List.of(
                 switch (own.effect()) {
                     case ADDED ->
@@ -139,7 +139,7 @@ final class ChangeEvents {
         }
         return key.isBuiltIn()
                 && (key.kind() != ObjectKind.STORAGE
-                        || sections.get(0)
+                        || sections.getFirst()
                                 .setting("path")
                                 .flatMap(SettingChange::after)
                                 .equals(Optional.of("/var/lib/vz")));
@@ -182,7 +182,7 @@ final class ChangeEvents {
                         .filter(object ->
                                 whole.stream().noneMatch(owner -> isOwnedBy(object, owner)))
                         .toList();
-        return causes.size() == 1 ? Optional.of(causes.get(0)) : Optional.empty();
+        return causes.size() == 1 ? Optional.of(causes.getFirst()) : Optional.empty();
     }
 
     private static boolean isOwnedBy(ChangedObject object, ChangedObject owner) {

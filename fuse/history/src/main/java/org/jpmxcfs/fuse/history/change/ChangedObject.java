@@ -54,7 +54,7 @@ public record ChangedObject(
             return "sdn";
         }
         boolean isNamed = key.kind().isGuest() || key.kind() == ObjectKind.GUEST_FIREWALL;
-        String name = file.guest().filter(guest -> isNamed).map(ChangedFile.Owner::name).orElse("");
+        String name = file.guest().filter(_ -> isNamed).map(ChangedFile.Owner::name).orElse("");
         return (key + " " + name).strip();
     }
 }

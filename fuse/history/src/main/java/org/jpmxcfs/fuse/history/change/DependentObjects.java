@@ -73,8 +73,7 @@ public final class DependentObjects {
                         dependent.sections().stream()
                                 .flatMap(section -> section.settings().stream())
                                 .anyMatch(setting -> !setting.added().isEmpty());
-                lists.computeIfAbsent(
-                                grows ? "added to" : "removed from", verb -> new ArrayList<>())
+                lists.computeIfAbsent(grows ? "added to" : "removed from", _ -> new ArrayList<>())
                         .add(noun(dependent) + " " + dependent.key().name());
             } else {
                 own.add(noun(dependent));

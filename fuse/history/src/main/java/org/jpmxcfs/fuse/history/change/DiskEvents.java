@@ -79,7 +79,10 @@ final class DiskEvents {
         return isMoved
                 ? Optional.of(
                         new Event.DiskReassigned(
-                                keyOf(files.get(0)), from.get(0), keyOf(files.get(1)), to.get(0)))
+                                keyOf(files.get(0)),
+                                from.getFirst(),
+                                keyOf(files.get(1)),
+                                to.getFirst()))
                 : Optional.empty();
     }
 
@@ -93,7 +96,7 @@ final class DiskEvents {
     }
 
     private static ObjectKey keyOf(ChangedFile file) {
-        return file.objects().get(0).key().withSection("");
+        return file.objects().getFirst().key().withSection("");
     }
 
     private static List<Disk> disks(

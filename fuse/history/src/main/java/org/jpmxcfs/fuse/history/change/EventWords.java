@@ -72,7 +72,7 @@ final class EventWords {
         Map<String, List<String>> byHeading = new LinkedHashMap<>(Map.of("", new ArrayList<>()));
         for (Phrase phrase : phrases) {
             byHeading
-                    .computeIfAbsent(phrase.heading(), heading -> new ArrayList<>())
+                    .computeIfAbsent(phrase.heading(), _ -> new ArrayList<>())
                     .addAll(phrase.items());
         }
         List<String> parts = new ArrayList<>();
@@ -215,7 +215,7 @@ final class EventWords {
         List<String> names = dropped.settings().stream().map(SettingChange::name).toList();
         if (dropped.key().kind() == ObjectKind.ROLE) {
             return Phrase.of(
-                    SettingWords.some(dropped.settings().get(0).removed(), " ")
+                    SettingWords.some(dropped.settings().getFirst().removed(), " ")
                             + " dropped by Proxmox (unknown privilege)");
         } else if (dropped.settings().stream().anyMatch(it -> it.after().isPresent())) {
             return Phrase.of(String.join(" converted to ", names) + " by Proxmox");

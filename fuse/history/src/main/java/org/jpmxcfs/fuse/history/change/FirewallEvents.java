@@ -92,6 +92,6 @@ final class FirewallEvents {
 
     private static <T> Optional<T> only(List<T> all, Predicate<T> isWanted) {
         List<T> wanted = all.stream().filter(isWanted).toList();
-        return wanted.size() == 1 ? Optional.of(wanted.get(0)) : Optional.empty();
+        return wanted.size() == 1 ? Optional.of(wanted.getFirst()) : Optional.empty();
     }
 }

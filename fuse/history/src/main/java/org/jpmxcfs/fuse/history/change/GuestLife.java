@@ -47,12 +47,12 @@ public record GuestLife(long life, GuestPath path, String name, List<Period> per
     }
 
     public long firstIndex() {
-        return periods.get(0).firstIndex();
+        return periods.getFirst().firstIndex();
     }
 
     /** The entry that destroyed it; empty while it exists. */
     public OptionalLong endIndex() {
-        return periods.get(periods.size() - 1).endIndex();
+        return periods.getLast().endIndex();
     }
 
     public ObjectKey key() {

@@ -85,7 +85,7 @@ public final class MarkRules {
     public Map<ObjectKey, Set<ChangeMark>> byObject() {
         Map<ObjectKey, Set<ChangeMark>> marks = new HashMap<>();
         for (ChangedObject object : new ChangeEvents(change).flat()) {
-            marks.computeIfAbsent(object.key(), key -> EnumSet.noneOf(ChangeMark.class))
+            marks.computeIfAbsent(object.key(), _ -> EnumSet.noneOf(ChangeMark.class))
                     .addAll(of(object));
         }
         return marks;

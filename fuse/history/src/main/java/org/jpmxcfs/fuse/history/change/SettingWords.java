@@ -79,10 +79,7 @@ public final class SettingWords {
             return name + " " + options(KnownSettings.of(kind, name), before, after);
         }
         return whole(
-                name,
-                setting.before().map(value -> before),
-                setting.after().map(value -> after),
-                ifAbsent);
+                name, setting.before().map(_ -> before), setting.after().map(_ -> after), ifAbsent);
     }
 
     /** The words for a setting that went with its object, so that no default takes its place. */
@@ -171,14 +168,15 @@ public final class SettingWords {
         List<String> added = setting.added();
         List<String> removed = setting.removed();
         if (added.size() == 1 && removed.size() == 1) {
-            if (added.get(0).equals("|" + removed.get(0))) {
-                return one + " disabled: " + values.of(removed.get(0));
+            if (added.getFirst().equals("|" + removed.getFirst())) {
+                return one + " disabled: " + values.of(removed.getFirst());
             }
-            return removed.get(0).equals("|" + added.get(0))
-                    ? one + " enabled: " + values.of(added.get(0))
+            return removed.getFirst().equals("|" + added.getFirst())
+                    ? one + " enabled: " + values.of(added.getFirst())
                     : one
                             + " "
-                            + values.ofChange(line(kind, removed.get(0)), line(kind, added.get(0)));
+                            + values.ofChange(
+                                    line(kind, removed.getFirst()), line(kind, added.getFirst()));
         }
         List<String> words = new ArrayList<>();
         added.forEach(line -> words.add(one + " added: " + values.of(line(kind, line))));

@@ -175,7 +175,7 @@ public record UndoNote(
             }
         }
         if (notes.isEmpty()) {
-            return entry -> Optional.empty();
+            return _ -> Optional.empty();
         }
         Optional<byte[]> after = PastState.content(tree, changed);
         Optional<List<ObjectChange>> changes =

@@ -29,7 +29,8 @@ public record UndoneChanges(List<ChangeName> names, int count) {
     public static UndoneChanges decode(String text) {
         List<Long> numbers = Stream.of(text.split(" ", -1)).map(Long::valueOf).toList();
         return new UndoneChanges(
-                numbers.stream().skip(1).map(ChangeName::new).toList(), numbers.get(0).intValue());
+                numbers.stream().skip(1).map(ChangeName::new).toList(),
+                numbers.getFirst().intValue());
     }
 
     /** As the view stores it: the count, and then the codes of the names. */

@@ -84,7 +84,7 @@ public final class FaultOrigins {
             List<Change> left =
                     changes.stream().filter(it -> it.head().number() < takenBackFrom).toList();
             for (int end = left.size(); end > 0 && !open.isEmpty(); end -= BATCH_MAX) {
-                progress.advance(changes.size() - end, REACHES.get(REACHES.size() - 1));
+                progress.advance(changes.size() - end, REACHES.getLast());
                 List<Change> batch = left.subList(Math.max(0, end - BATCH_MAX), end);
                 for (Edit edit : editsOf(batch, progress)) {
                     if (!open.isEmpty() && shouldStop.getAsBoolean()) {
@@ -129,7 +129,7 @@ public final class FaultOrigins {
                 (change, file) ->
                         edits.computeIfAbsent(
                                         change.head().number(),
-                                        number -> new Edit(change.head(), new ArrayList<>()))
+                                        _ -> new Edit(change.head(), new ArrayList<>()))
                                 .files()
                                 .add(0, file));
         return List.copyOf(edits.values());

@@ -84,7 +84,7 @@ public final class RememberedOrigins {
         ChangeFilter unsearched = ChangeFilter.ALL;
         if (last.isPresent()) {
             long number = last.get().newest().number();
-            ChangeFilter since = ChangeFilter.after(number, path -> true);
+            ChangeFilter since = ChangeFilter.after(number, _ -> true);
             FaultOrigins.Result recent =
                     new FaultOrigins(view, timeline, check, since).of(open, shouldStop, progress);
             add(open, recent, results);
@@ -112,10 +112,7 @@ public final class RememberedOrigins {
 
     private static ChangeFilter upTo(long number) {
         return new ChangeFilter(
-                Optional.empty(),
-                Optional.of(Moment.after(number)),
-                Optional.empty(),
-                path -> true);
+                Optional.empty(), Optional.of(Moment.after(number)), Optional.empty(), _ -> true);
     }
 
     private static void add(

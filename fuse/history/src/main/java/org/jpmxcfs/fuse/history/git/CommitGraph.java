@@ -136,7 +136,7 @@ final class CommitGraph {
     }
 
     private BitSet ancestorsOf(Commit commit) {
-        return ancestors.computeIfAbsent(commit.id(), id -> ancestorsOf(List.of(commit)));
+        return ancestors.computeIfAbsent(commit.id(), _ -> ancestorsOf(List.of(commit)));
     }
 
     private BitSet ancestorsOf(Collection<Commit> tips) {

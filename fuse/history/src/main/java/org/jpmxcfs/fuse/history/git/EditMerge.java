@@ -86,7 +86,7 @@ final class EditMerge {
             throws IOException {
         Map<String, Set<String>> groups = new HashMap<>();
         for (String path : edited) {
-            groups.computeIfAbsent(groupOf(path), group -> new TreeSet<>()).add(path);
+            groups.computeIfAbsent(groupOf(path), _ -> new TreeSet<>()).add(path);
         }
         for (String path : committedPaths) {
             Optional.ofNullable(groups.get(groupOf(path))).ifPresent(group -> group.add(path));
@@ -115,7 +115,7 @@ final class EditMerge {
                 }
                 return;
             }
-            versions.add(found.isEmpty() ? Version.NONE : found.get(0));
+            versions.add(found.isEmpty() ? Version.NONE : found.getFirst());
         }
         Version base = versions.get(0);
         Version ours = versions.get(1);

@@ -98,7 +98,7 @@ record Git(Path directory, Map<String, String> environment) {
         Answer answer = finish(start(builder(words, paths).redirectError(Redirect.INHERIT)), input);
         if (!answer.isSuccess()) {
             throw new UserException(
-                    "%s: git %s has failed: see above".formatted(directory, words.get(0)));
+                    "%s: git %s has failed: see above".formatted(directory, words.getFirst()));
         }
         return answer;
     }

@@ -106,7 +106,7 @@ public final class MaskedSecrets {
             Map<Secret, Secret> meant) {
         Map<String, List<Secret>> secrets = known.stream().collect(groupingBy(key));
         for (List<Secret> group : masks.stream().collect(groupingBy(key)).values()) {
-            List<Secret> same = secrets.getOrDefault(key.apply(group.get(0)), List.of());
+            List<Secret> same = secrets.getOrDefault(key.apply(group.getFirst()), List.of());
             if (same.size() == group.size() && same.size() <= countMax) {
                 for (int i = 0; i < same.size(); i++) {
                     meant.put(group.get(i), same.get(i));

@@ -50,7 +50,7 @@ final class MergeBases {
     byte[] of(Commit commit, String path, long numberMax) throws IOException {
         Question question = new Question(commit.id(), path, numberMax);
         if (!answers.containsKey(question)) {
-            byte[] found = of(commit, path, numberMax, apply -> false);
+            byte[] found = of(commit, path, numberMax, _ -> false);
             answers.put(question, Optional.ofNullable(found));
         }
         return answers.get(question).orElse(null);
@@ -68,7 +68,7 @@ final class MergeBases {
         if (later.isEmpty()) {
             return pulled.isEmpty() ? null : content(pulled.get(), path);
         }
-        AppliedCommit apply = later.get(later.size() - 1);
+        AppliedCommit apply = later.getLast();
         AppliedCommit.Blob blob = apply.files().get(path);
         Optional<Commit> applied = graph.find(apply.commit());
         boolean hasApplied =
@@ -208,7 +208,7 @@ final class MergeBases {
                 .flatMap(id -> graph.find(id).stream())
                 .filter(one -> one.origin() == Origin.PERSON && graph.contains(commit, one))
                 .filter(one -> applied.isEmpty() || !graph.contains(applied.get(), one))
-                .reduce((newer, older) -> older);
+                .reduce((_, older) -> older);
     }
 
     /** Whether a branch has committed what an apply took without a commit. */

@@ -85,7 +85,7 @@ final class MergeCorrections {
         if (!right.isClean() || FileMerge.isEquivalent(path, right.content(), made)) {
             return;
         }
-        byte[] newest = bases.content(shared.get(0), path);
+        byte[] newest = bases.content(shared.getFirst(), path);
         Git.Merged ofGit = git.merge(baseOfGit(shared, newest, path), one, other);
         if (!ofGit.isClean() || !Arrays.equals(ofGit.content(), made)) {
             return; // a person has decided
@@ -101,11 +101,11 @@ final class MergeCorrections {
     private byte[] baseOfGit(List<Commit> shared, byte[] newest, String path) throws IOException {
         byte[] merged = newest;
         for (Commit other : shared.subList(1, shared.size())) {
-            List<Commit> below = graph.mergeBases(shared.get(0), List.of(other));
+            List<Commit> below = graph.mergeBases(shared.getFirst(), List.of(other));
             byte[] base =
                     below.isEmpty()
                             ? null
-                            : baseOfGit(below, bases.content(below.get(0), path), path);
+                            : baseOfGit(below, bases.content(below.getFirst(), path), path);
             merged = git.merge(base, merged, bases.content(other, path)).content();
         }
         return merged;

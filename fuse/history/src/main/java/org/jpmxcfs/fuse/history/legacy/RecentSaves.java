@@ -136,8 +136,8 @@ public final class RecentSaves {
                 new Step(
                         save.index(),
                         save.place(),
-                        ofSource.get(0).before(),
-                        ofPlace.get(ofPlace.size() - 1).after());
+                        ofSource.getFirst().before(),
+                        ofPlace.getLast().after());
         return new Change(head, List.of(withObjects(head, save, from, whole)));
     }
 
@@ -216,7 +216,7 @@ public final class RecentSaves {
                 after.flatMap(ConfigObject::guestName)
                         .or(() -> before.flatMap(ConfigObject::guestName))
                         .orElse(""),
-                after.filter(guest -> head.hasTask(TaskKind.ROLLBACK))
+                after.filter(_ -> head.hasTask(TaskKind.ROLLBACK))
                         .flatMap(guest -> guest.setting("parent")));
     }
 

@@ -67,7 +67,7 @@ public final class AlertMail implements AutoCloseable {
                     "alert",
                     BETWEEN_MAILS.toNanos(),
                     this::look,
-                    (reason, cause) -> LOG.warn("{}{}", FAILING, reason));
+                    (reason, _) -> LOG.warn("{}{}", FAILING, reason));
     private volatile boolean isPending = true;
     private volatile String obstacle = ""; // why changes wait
 

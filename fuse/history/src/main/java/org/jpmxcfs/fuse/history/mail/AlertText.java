@@ -97,7 +97,7 @@ final class AlertText {
                 Predicate<String> files =
                         period.<Predicate<String>>map(
                                         one -> Set.copyOf(one.writtenSettings())::contains)
-                                .orElse(path -> true);
+                                .orElse(_ -> true);
                 addGap(gap.get(), change, history.objectsChangedIn(gap.get(), files), period);
             }
         }
@@ -174,12 +174,12 @@ final class AlertText {
             ChangeHead head, List<ChangedObject> objects, Map<ObjectKey, Set<ChangeMark>> marks) {
         Set<ChangeMark> found = EnumSet.noneOf(ChangeMark.class);
         objects.forEach(one -> found.addAll(marks.getOrDefault(one.key(), Set.of())));
-        if (!found.isEmpty() && !objects.get(0).isRoutine()) {
+        if (!found.isEmpty() && !objects.getFirst().isRoutine()) {
             String tag =
                     found.stream()
                             .map(ChangeMark::label)
                             .collect(Collectors.joining(", ", "[", "] "));
-            changeLines.add(head, objects.get(0), tag);
+            changeLines.add(head, objects.getFirst(), tag);
         }
     }
 

@@ -72,11 +72,11 @@ final class ChangeLines {
             String text =
                     "%s  (%d such changes until %s: %s)"
                             .formatted(
-                                    rows.get(0).text(),
+                                    rows.getFirst().text(),
                                     count,
                                     time.apply(lastMillis),
                                     firstNames(objects));
-            return List.of(new Row(rows.get(0).place(), text, count));
+            return List.of(new Row(rows.getFirst().place(), text, count));
         }
     }
 
@@ -160,7 +160,7 @@ final class ChangeLines {
         lineCount++;
         // Each key takes a line, so a further one would be beyond the limit.
         if (repeats.size() < linesMax || repeats.containsKey(key)) {
-            repeats.computeIfAbsent(key, first -> new Repeats()).add(head, key.tag(), line);
+            repeats.computeIfAbsent(key, _ -> new Repeats()).add(head, key.tag(), line);
         }
     }
 

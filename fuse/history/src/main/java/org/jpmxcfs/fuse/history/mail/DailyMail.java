@@ -58,7 +58,7 @@ public final class DailyMail implements AutoCloseable {
                     "daily-mail",
                     RETRY_NANOS,
                     this::look,
-                    (reason, cause) -> LOG.warn("{}{}", FAILING, reason));
+                    (reason, _) -> LOG.warn("{}{}", FAILING, reason));
     private long settledMillis; // the mail that was due then needs nothing more from this node
 
     public DailyMail(

@@ -55,7 +55,7 @@ public final class SoughtLines {
         if (edits.isEmpty()) { // it was written before the history begins
             lines.addAll(lines(content(past, path, before)));
         } else {
-            PathChange edit = edits.get(edits.size() - 1);
+            PathChange edit = edits.getLast();
             // Of each step: the next one may have replaced a line at once.
             EditContents.forEach(
                     timeline,
@@ -64,7 +64,7 @@ public final class SoughtLines {
                             .filter(step -> step.index() <= edit.index())
                             .toList(),
                     ProgressListener.NONE,
-                    (step, file) -> lines.addAll(lines(text(file.after()))));
+                    (_, file) -> lines.addAll(lines(text(file.after()))));
             before = Math.max(before, edit.firstIndex() - 1);
             lines.removeAll(lines(content(past, path, before)));
         }

@@ -38,8 +38,8 @@ record GuestComparison(
                         .toList();
         if (!periods.isEmpty()) {
             // Before its creation and after its destruction, the id may be another guest's.
-            long created = periods.get(0).firstIndex();
-            long destroyed = periods.get(periods.size() - 1).endIndex().orElse(Long.MAX_VALUE);
+            long created = periods.getFirst().firstIndex();
+            long destroyed = periods.getLast().endIndex().orElse(Long.MAX_VALUE);
             long start = view.head(created).map(ChangeHead::firstIndex).orElse(created) - 1;
             long end = view.head(destroyed).map(ChangeHead::number).orElse(destroyed);
             long from = Math.max(first, start);

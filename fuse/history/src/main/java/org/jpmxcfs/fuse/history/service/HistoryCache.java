@@ -63,7 +63,7 @@ final class HistoryCache implements AutoCloseable {
                         "history-cache",
                         limits.open().toNanos(),
                         this::closeIfExpired,
-                        (reason, cause) -> LOG.debug("the history was not released", cause));
+                        (_, cause) -> LOG.debug("the history was not released", cause));
     }
 
     void start() {

@@ -369,7 +369,7 @@ public final class HistoryReader implements AutoCloseable {
             Optional<Change> last =
                     newest.stream().max(Comparator.comparingLong(Change::lastWrite));
             if (newest.size() < count
-                    || newest.get(0).head().number() <= last.orElseThrow().lastWrite()) {
+                    || newest.getFirst().head().number() <= last.orElseThrow().lastWrite()) {
                 return last;
             }
         }
@@ -496,7 +496,7 @@ public final class HistoryReader implements AutoCloseable {
             past.timeline().requireKnown(change.head().number());
             List<FileDifference> files = new ArrayList<>();
             ChangeContents.forEach(
-                    past.timeline(), List.of(change), progress, (part, file) -> files.add(file));
+                    past.timeline(), List.of(change), progress, (_, file) -> files.add(file));
             files.removeIf(file ->
                     Arrays.equals(file.before(), file.after())
                             && file.pathBefore().equals(file.pathAfter()));

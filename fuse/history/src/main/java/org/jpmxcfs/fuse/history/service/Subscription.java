@@ -186,7 +186,7 @@ public final class Subscription {
                             Optional.of(Moment.after(index)),
                             Optional.of(Moment.after(last)),
                             Optional.empty(),
-                            path -> true);
+                            _ -> true);
             view.forEach(
                     new ChangeQuery(
                             Subject.OfPath.EVERYTHING,

@@ -215,7 +215,7 @@ final class ActionFeed {
                         && actionOf(kept.entry()).orElse(null)
                                 instanceof LoggedAction.Login login) {
                     timesByUser
-                            .computeIfAbsent(login.user(), user -> new LongSummaryStatistics())
+                            .computeIfAbsent(login.user(), _ -> new LongSummaryStatistics())
                             .accept(kept.entry().timeMillis());
                 }
             }

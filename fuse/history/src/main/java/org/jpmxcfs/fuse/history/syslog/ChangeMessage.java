@@ -88,7 +88,7 @@ record ChangeMessage(SyslogFormat format, List<Coverage.Gap> gaps) {
     /** The first file is in the element {@code change}, the others in {@code file2} and so on. */
     String of(Change change, List<PathChange> saves, NodeNames nodes, Set<ChangeMark> marks) {
         ChangeHead head = change.head();
-        ObjectNode first = PathChangeJson.of(saves.get(0), nodes);
+        ObjectNode first = PathChangeJson.of(saves.getFirst(), nodes);
         if (first.get("by") instanceof ObjectNode author && author.has("apiRequest")) {
             String request = author.get("apiRequest").asString();
             author.put("apiRequest", Disclosure.HARMLESS.ofRequest(request));

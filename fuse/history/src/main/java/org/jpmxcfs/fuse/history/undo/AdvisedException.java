@@ -22,7 +22,7 @@ final class AdvisedException extends RefusedException {
                     commands.stream()
                             .map(UndoReport.Command::command)
                             .collect(Collectors.joining(" && "));
-            return "'%s' on %s %s".formatted(line, commands.get(0).node(), effect);
+            return "'%s' on %s %s".formatted(line, commands.getFirst().node(), effect);
         }
     }
 

@@ -71,7 +71,7 @@ final class Announcement implements AutoCloseable {
             discard(notes.pop());
         }
         List<Intent> touched = intentsOf(List.of(action));
-        Intent next = touched.get(0);
+        Intent next = touched.getFirst();
         if (GuestPath.parse(next.path()) == null) {
             intents.stream()
                     .filter(file -> GuestPath.parse(file.path()) == null)

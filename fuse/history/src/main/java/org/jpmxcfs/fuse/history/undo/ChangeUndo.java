@@ -162,7 +162,7 @@ final class ChangeUndo {
 
     private void lookUp(ChangedObject object) {
         ChangedFile file = object.file();
-        Optional<String> revoked = revokedBy(file).filter(path -> states.contains(file));
+        Optional<String> revoked = revokedBy(file).filter(_ -> states.contains(file));
         if (revoked.isPresent()) {
             RefusedException why = RevokedSecrets.refusal(revoked.get(), file.indexBefore());
             Verdict left = new Verdict(Treatment.LEFT, why.reason(), why.remedy());

@@ -58,7 +58,7 @@ final class Dependence {
      */
     private record Obstacle(String text, List<ChangeHead> by, Risk risk) {
         ChangeHead newest() {
-            return by.get(by.size() - 1);
+            return by.getLast();
         }
     }
 
@@ -138,7 +138,7 @@ final class Dependence {
     private void checkNames(ObjectChange edit, boolean isRight) throws IOException {
         for (NameUse use : NameUse.in(edit)) {
             for (List<LifeEvent> events : livesOf(use.name()).values()) {
-                ObjectKey object = events.get(0).object();
+                ObjectKey object = events.getFirst().object();
                 if (use.mayMean(object)
                         && !broughtBack.contains(object)
                         && (use.isAdded() || isReplaced(events))) {
@@ -152,10 +152,10 @@ final class Dependence {
         if (events.isEmpty()) {
             return;
         }
-        ObjectKey object = events.get(0).object();
+        ObjectKey object = events.getFirst().object();
         String noun = object.kind().isGuest() ? "guest" : "object";
         String what =
-                events.get(events.size() - 1).isCreation()
+                events.getLast().isCreation()
                         ? "is now a different %s with the same id".formatted(noun)
                         : "was removed";
         obstacles.add(
@@ -172,7 +172,7 @@ final class Dependence {
     }
 
     private List<LifeEvent> eventsOf(ObjectKey object) throws IOException {
-        return livesOf(NameUse.namesOf(object).get(0)).getOrDefault(object, List.of());
+        return livesOf(NameUse.namesOf(object).getFirst()).getOrDefault(object, List.of());
     }
 
     private Map<ObjectKey, List<LifeEvent>> livesOf(String name) throws IOException {
@@ -206,7 +206,7 @@ final class Dependence {
     private static List<SettingChange> alteredSettings(ObjectChange edit) {
         ObjectKind kind = edit.key().kind();
         return edit.settings().stream()
-                .filter(it -> edit.effect() == Effect.CHANGED && !kind.isGuest())
+                .filter(_ -> edit.effect() == Effect.CHANGED && !kind.isGuest())
                 .filter(it -> !it.form().hasItems())
                 .filter(it -> !KnownSettings.of(kind, it.name()).is(Trait.FREE_TEXT))
                 .toList();
@@ -274,7 +274,7 @@ final class Dependence {
                     .forEach(finding -> draft.addFinding(Printable.line(finding)));
             return;
         }
-        Obstacle first = blocking.get(0);
+        Obstacle first = blocking.getFirst();
         List<ChangeHead> dependents = new ArrayList<>(List.of(first.newest()));
         blocking.forEach(obstacle -> dependents.addAll(obstacle.by));
         throw new DependentChangesException(

@@ -25,7 +25,7 @@ public final class DependentChangesException extends RefusedException {
             List<ChangeHead> dependents,
             boolean onlyUseObject,
             Function<ChangeHead, String> authors) {
-        super(withAuthor(what, dependents.get(0), authors), remedy);
+        super(withAuthor(what, dependents.getFirst(), authors), remedy);
         this.dependents = List.copyOf(dependents);
         this.onlyUseObject = onlyUseObject;
         this.offer = Optional.empty();

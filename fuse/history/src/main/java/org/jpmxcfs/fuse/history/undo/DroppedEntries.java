@@ -99,8 +99,8 @@ record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> 
         for (NameUse use : NameUse.in(dropped)) {
             for (List<NameIndex.LifeEvent> events :
                     context.names().livesAfter(removal, use.name(), takenBack).values()) {
-                ObjectKey object = events.get(0).object();
-                if (!events.get(0).isCreation()
+                ObjectKey object = events.getFirst().object();
+                if (!events.getFirst().isCreation()
                         && use.mayMean(object)
                         && !returning.contains(object)) {
                     return Optional.of(object);

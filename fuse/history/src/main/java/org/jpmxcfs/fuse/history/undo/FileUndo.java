@@ -1,8 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.files.Printable;
@@ -286,8 +284,8 @@ record FileUndo(
      */
     private boolean isUndoneWithOthers(List<ChangeHead> since) {
         return since.size() == 1
-                && !context.selected().contains(since.get(0).number())
-                && since.get(0)
+                && !context.selected().contains(since.getFirst().number())
+                && since.getFirst()
                         .undo()
                         .filter(range ->
                                 range.isOfSeveral() && range.contains(change.head().number()))
@@ -303,11 +301,9 @@ record FileUndo(
     }
 
     private RefusedException refusal(String what, String remedy, List<ChangeHead> causes) {
-        List<ChangeHead> newestFirst = new ArrayList<>(causes);
-        Collections.reverse(newestFirst);
         return causes.isEmpty()
                 ? new RefusedException(what, remedy)
                 : new DependentChangesException(
-                        what, remedy, newestFirst, false, context.options().authors());
+                        what, remedy, causes.reversed(), false, context.options().authors());
     }
 }

@@ -34,7 +34,7 @@ final class FileVersions {
                 progress,
                 (part, contents) ->
                         add(
-                                part.files().get(0),
+                                part.files().getFirst(),
                                 Optional.ofNullable(contents.before()),
                                 Optional.ofNullable(contents.after())));
     }
@@ -50,10 +50,10 @@ final class FileVersions {
 
     /** The earlier content of a file that was loaded; empty if it did not exist. */
     Optional<byte[]> before(ChangedFile file) {
-        return file.pathBefore().flatMap(path -> loaded.get(file).before());
+        return file.pathBefore().flatMap(_ -> loaded.get(file).before());
     }
 
     Optional<byte[]> after(ChangedFile file) {
-        return file.pathAfter().flatMap(path -> loaded.get(file).after());
+        return file.pathAfter().flatMap(_ -> loaded.get(file).after());
     }
 }

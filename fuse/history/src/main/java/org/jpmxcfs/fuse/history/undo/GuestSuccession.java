@@ -21,8 +21,8 @@ record GuestSuccession(
     boolean keepsRestored(GuestPath guest, byte[] destroyed, byte[] present) {
         Optional<Change> creation =
                 later.all().stream()
-                        .filter(it -> it.files().get(0).pathBefore().isEmpty())
-                        .reduce((older, newer) -> newer);
+                        .filter(it -> it.files().getFirst().pathBefore().isEmpty())
+                        .reduce((_, newer) -> newer);
         if (creation.isEmpty() || draft.broughtBack(guest.id()).isPresent()) {
             return false;
         }

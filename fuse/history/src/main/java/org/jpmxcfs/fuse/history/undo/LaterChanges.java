@@ -44,7 +44,7 @@ final class LaterChanges {
         }
 
         ChangedFile file() {
-            return change.files().get(0);
+            return change.files().getFirst();
         }
 
         /** Without those in which Proxmox has only dropped something retired. */

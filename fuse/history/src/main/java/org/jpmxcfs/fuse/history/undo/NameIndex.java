@@ -60,8 +60,8 @@ final class NameIndex {
         private long readAfter = Long.MAX_VALUE; // it has all changes with higher numbers
 
         void add(String name, ChangeHead by, T entry) {
-            entries.computeIfAbsent(name, first -> new TreeMap<>())
-                    .computeIfAbsent(by.number(), first -> new ArrayList<>(1))
+            entries.computeIfAbsent(name, _ -> new TreeMap<>())
+                    .computeIfAbsent(by.number(), _ -> new ArrayList<>(1))
                     .add(entry);
         }
 
@@ -119,7 +119,7 @@ final class NameIndex {
      */
     Map<ObjectKey, List<LifeEvent>> livesAfter(ChangeHead undone, String name, Set<Long> takenBack)
             throws IOException {
-        return livesAfter(undone, name, takenBack, removal -> true);
+        return livesAfter(undone, name, takenBack, _ -> true);
     }
 
     /**
@@ -128,7 +128,7 @@ final class NameIndex {
      */
     List<LifeEvent> lifeAfter(ChangeHead undone, ObjectKey object, Set<Long> takenBack)
             throws IOException {
-        String name = NameUse.namesOf(object).get(0);
+        String name = NameUse.namesOf(object).getFirst();
         return livesAfter(undone, name, takenBack, removal -> removal.by.undo().isPresent())
                 .getOrDefault(object, List.of());
     }
@@ -142,9 +142,9 @@ final class NameIndex {
         }
         Map<ObjectKey, List<LifeEvent>> lives = new LinkedHashMap<>();
         for (LifeEvent event : lifeEvents.after(undone, name, takenBack)) {
-            apply(event, lives.computeIfAbsent(event.object, first -> new ArrayList<>()), undone);
+            apply(event, lives.computeIfAbsent(event.object, _ -> new ArrayList<>()), undone);
         }
-        lives.replaceAll((object, events) -> withoutPassingObjects(events, isPassing));
+        lives.replaceAll((_, events) -> withoutPassingObjects(events, isPassing));
         lives.values().removeIf(List::isEmpty);
         return lives;
     }
@@ -188,8 +188,8 @@ final class NameIndex {
             if (!event.isCreation
                     && isPassing.test(event)
                     && !rest.isEmpty()
-                    && rest.get(rest.size() - 1).isCreation) {
-                rest.remove(rest.size() - 1);
+                    && rest.getLast().isCreation) {
+                rest.removeLast();
             } else {
                 rest.add(event);
             }
@@ -213,7 +213,7 @@ final class NameIndex {
             for (ObjectChange edit : NameUse.ofNamedObjects(file.objects())) {
                 if (edit.effect() != Effect.CHANGED && !edit.key().isBuiltIn()) {
                     boolean isCreation = edit.effect() == Effect.ADDED;
-                    Optional<Owner> guest = file.guest().filter(any -> edit.key().kind().isGuest());
+                    Optional<Owner> guest = file.guest().filter(_ -> edit.key().kind().isGuest());
                     LifeEvent event = new LifeEvent(change.head(), edit.key(), isCreation, guest);
                     NameUse.namesOf(edit.key())
                             .forEach(name -> lifeEvents.add(name, event.by, event));

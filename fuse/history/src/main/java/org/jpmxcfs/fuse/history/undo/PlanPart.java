@@ -92,7 +92,7 @@ record PlanPart(List<Action> actions, List<Change> changes) {
     }
 
     private static void add(Map<String, List<String>> files, String name, String file) {
-        files.computeIfAbsent(name, first -> new ArrayList<>()).add(file);
+        files.computeIfAbsent(name, _ -> new ArrayList<>()).add(file);
     }
 
     private static void joinCommon(
@@ -160,7 +160,7 @@ record PlanPart(List<Action> actions, List<Change> changes) {
 
         void join(List<String> files) {
             for (String file : files) {
-                String root = of(files.get(0));
+                String root = of(files.getFirst());
                 if (!of(file).equals(root)) {
                     parents.put(of(file), root);
                 }

@@ -174,7 +174,7 @@ public final class PlanPreview {
         Optional<Boolean> isRunning =
                 plan.target()
                         .api()
-                        .filter(api -> asksProxmox && action.present().isPresent())
+                        .filter(_ -> asksProxmox && action.present().isPresent())
                         .flatMap(api -> api.isRunning(guest));
         return isRunning.map(runs -> runs ? "running " : "stopped ").orElse("")
                 + "on "
@@ -187,7 +187,7 @@ public final class PlanPreview {
             items.add(new Item(label, isAdded ? "comes back" : "is removed"));
             return;
         }
-        addSettings(label, change, setting -> false);
+        addSettings(label, change, _ -> false);
     }
 
     private void addSettings(String label, ObjectChange change, Predicate<String> isPending) {

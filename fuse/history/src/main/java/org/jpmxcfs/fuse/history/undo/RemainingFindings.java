@@ -55,7 +55,7 @@ final class RemainingFindings {
                                 context.view(),
                                 context.past().timeline(),
                                 lasting.check(),
-                                ChangeFilter.after(first - 1, path -> true))
+                                ChangeFilter.after(first - 1, _ -> true))
                         .of(faults, () -> false, ProgressListener.NONE)
                         .origins();
         return origins.entrySet().stream()

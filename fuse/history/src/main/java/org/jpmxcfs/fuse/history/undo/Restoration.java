@@ -62,7 +62,7 @@ public record Restoration(RestorationPlan files, UndoRange range) {
                 for (Action action : some) {
                     outcome.accept(
                             action,
-                            files.carryOut(List.of(action), done -> {}, notes::next)
+                            files.carryOut(List.of(action), _ -> {}, notes::next)
                                     .map(RestorationPlan.Failure::reason));
                 }
             }

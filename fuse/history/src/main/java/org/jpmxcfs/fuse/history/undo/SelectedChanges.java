@@ -258,7 +258,7 @@ final class SelectedChanges {
                 }
                 oldest.put(
                         PlanPart.fileOf(file.path()),
-                        new State(file.paths().get(0), context.versions().before(file)));
+                        new State(file.paths().getFirst(), context.versions().before(file)));
             }
         }
         oldest.keySet().removeAll(renamed);

@@ -287,7 +287,7 @@ final class SelectionUndo {
                             .findFirst()
                             .map(CertificatePair::refusal)
                             .orElseGet(() -> NewFindings.refusal(findings));
-            outcomes.add(new Outcome(some.get(0), Optional.of(refusal)));
+            outcomes.add(new Outcome(some.getFirst(), Optional.of(refusal)));
         } else {
             undoAvoiding(some.subList(0, some.size() / 2), draft);
             undoAvoiding(some.subList(some.size() / 2, some.size()), draft);

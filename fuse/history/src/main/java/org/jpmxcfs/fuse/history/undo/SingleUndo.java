@@ -103,7 +103,7 @@ final class SingleUndo {
             throws IOException {
         Draft draft = undo.applyTo(before, takenBack, Set.of());
         undo.statesLeft().forEach(draft::note);
-        undo.secretsBetween(before, draft, any -> true).forEach(draft::note);
+        undo.secretsBetween(before, draft, _ -> true).forEach(draft::note);
         return draft;
     }
 
@@ -165,7 +165,7 @@ final class SingleUndo {
         List<ChangedFile> files = new ArrayList<>(change.files());
         files.removeIf(it -> change.files().size() > 1 && !it.path().equals(CorosyncConf.PATH));
         if (way.isEmpty() && named.isEmpty() && refused.remedy().isEmpty() && files.size() == 1) {
-            way = way(change.withFiles(files), Optional.of(files.get(0).path()), options, text);
+            way = way(change.withFiles(files), Optional.of(files.getFirst().path()), options, text);
         }
         return way.map(it -> AdvisedException.extended(refused, it.text)).orElse(refused);
     }

@@ -77,7 +77,7 @@ public final class UndoPlanner {
                             Optional.of(Moment.after(last - 1)),
                             Optional.of(Moment.after(last)),
                             Optional.empty(),
-                            path -> true);
+                            _ -> true);
             ChangeQuery query = ChangeQuery.includingQuiet(subject, only);
             for (Change found : view.newest(query, 1)) {
                 part = Optional.of(view.expander(query).expand(found));

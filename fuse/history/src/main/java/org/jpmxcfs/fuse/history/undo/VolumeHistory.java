@@ -95,7 +95,7 @@ record VolumeHistory(
         // The tasks of a guest are known only to the node that ran them.
         Optional<Instant> editedAt =
                 Optional.of(Instant.ofEpochMilli(head.timeMillis()))
-                        .filter(time -> head.isEdit() && file.path().equals(guest.toString()));
+                        .filter(_ -> head.isEdit() && file.path().equals(guest.toString()));
         return new DiskExchanges(target, guest, editedAt, this::lastDefinition)
                 .dispensable(versions.before(file), versions.after(file));
     }
@@ -118,9 +118,9 @@ record VolumeHistory(
         if (changes.isEmpty()) {
             return Optional.empty();
         }
-        Change removal = changes.get(changes.size() - 1);
+        Change removal = changes.getLast();
         versions.load(List.of(removal));
-        return SectionFile.of(path, versions.before(removal.files().get(0))).find(id);
+        return SectionFile.of(path, versions.before(removal.files().getFirst())).find(id);
     }
 
     private boolean hasReplacedData() {
@@ -130,7 +130,7 @@ record VolumeHistory(
     }
 
     private static boolean hasDisks(Change change) {
-        ChangedFile part = change.files().get(0);
+        ChangedFile part = change.files().getFirst();
         return Stream.concat(disks(part, SettingChange::before), disks(part, SettingChange::after))
                 .findAny()
                 .isPresent();
@@ -156,7 +156,7 @@ record VolumeHistory(
         versions.load(allocating);
         Set<String> created = new HashSet<>();
         for (Change change : allocating) {
-            ChangedFile part = change.files().get(0);
+            ChangedFile part = change.files().getFirst();
             Set<String> before = volumesIn(versions.before(part));
             Set<String> after = volumesIn(versions.after(part));
             before.stream()
@@ -182,7 +182,7 @@ record VolumeHistory(
                 if (event instanceof Event.DiskMoved move) {
                     String from = move.from().volume();
                     String to = move.to().volume();
-                    copies.replaceAll((source, copy) -> copy.equals(from) ? to : copy);
+                    copies.replaceAll((_, copy) -> copy.equals(from) ? to : copy);
                     copies.putIfAbsent(from, to);
                 }
             }
@@ -237,8 +237,8 @@ record VolumeHistory(
                 ChangeQuery.of(Subject.OfPath.EVERYTHING, shortlyBefore),
                 change -> {
                     for (ChangedFile part : change.files()) {
-                        if (!change.head().by().isKnown() && hasLost(part, gained.get(0))) {
-                            former.put(gained.get(0).volume(), GuestPath.parse(part.path()));
+                        if (!change.head().by().isKnown() && hasLost(part, gained.getFirst())) {
+                            former.put(gained.getFirst().volume(), GuestPath.parse(part.path()));
                         }
                     }
                     return true;
@@ -254,14 +254,14 @@ record VolumeHistory(
         GuestPath other = GuestPath.parse(part.path());
         // An unused disk has no size.
         long sizes =
-                Stream.of(lost.get(0), gained)
+                Stream.of(lost.getFirst(), gained)
                         .map(disk -> PropertyString.options(disk.value()).get("size"))
                         .filter(Objects::nonNull)
                         .distinct()
                         .count();
         return other.id() != guest.id()
                 && other.type() == guest.type()
-                && lost.get(0).storage().equals(gained.storage())
+                && lost.getFirst().storage().equals(gained.storage())
                 && sizes <= 1;
     }
 

@@ -134,7 +134,7 @@ public record Blame(
                                         setting,
                                         row.text(5),
                                         wasPending ? changes.head(row.number(9)) : writer,
-                                        writer.filter(head -> wasPending)));
+                                        writer.filter(_ -> wasPending)));
                     }
                     List<String> lines = form.items(row.text(5));
                     long[] setBy =
@@ -169,7 +169,7 @@ public record Blame(
     static List<Blame> ofRemoved(DerivedDatabase database, Subject subject, long index)
             throws IOException {
         LongPredicate isOwn =
-                subject instanceof Subject.OfGuest of ? of.guest()::existsAt : any -> true;
+                subject instanceof Subject.OfGuest of ? of.guest()::existsAt : _ -> true;
         if (!isOwn.test(index)) {
             return List.of();
         }
@@ -219,7 +219,7 @@ public record Blame(
                                         setting,
                                         value,
                                         remover,
-                                        writer.filter(head -> wasPending)));
+                                        writer.filter(_ -> wasPending)));
                     }
                     return true;
                 },
@@ -284,7 +284,7 @@ public record Blame(
                                 """,
                                 writer.firstIndex(),
                                 object,
-                                dropped.settings().get(0).name()));
+                                dropped.settings().getFirst().name()));
             }
         }
         return Optional.of(writer);
@@ -311,10 +311,10 @@ public record Blame(
         Map<String, Deque<Integer>> open =
                 new HashMap<>(); // positions of the lines without a change
         for (int i = 0; i < lines.size(); i++) {
-            open.computeIfAbsent(lines.get(i), line -> new ArrayDeque<>(1)).push(i);
+            open.computeIfAbsent(lines.get(i), _ -> new ArrayDeque<>(1)).push(i);
         }
         long[] setBy = new long[lines.size()];
-        Fact later = newestFirst.get(0);
+        Fact later = newestFirst.getFirst();
         for (Fact fact : newestFirst.subList(1, newestFirst.size())) {
             if (open.isEmpty()
                     || (later.openedBy() != fact.closedBy() && later.setBy() != fact.setBy())) {

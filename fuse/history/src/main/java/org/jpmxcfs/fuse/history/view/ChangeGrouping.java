@@ -118,7 +118,7 @@ final class ChangeGrouping {
         return open.values().stream()
                 .filter(change -> ProcessId.of(change).equals(process))
                 .filter(change -> !areCredentials(change.paths.keySet()))
-                .reduce((older, newer) -> newer)
+                .reduce((_, newer) -> newer)
                 .orElse(null);
     }
 

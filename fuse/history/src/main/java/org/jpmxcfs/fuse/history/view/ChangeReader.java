@@ -177,7 +177,7 @@ final class ChangeReader {
     }
 
     Change change(ChangeHead head) throws IOException {
-        return change(head, file -> true, UnaryOperator.identity(), false);
+        return change(head, _ -> true, UnaryOperator.identity(), false);
     }
 
     /**
@@ -343,7 +343,7 @@ final class ChangeReader {
                         : Optional.empty(),
                 Map.of(),
                 Optional.of(new Event.UidChanged(uidBefore, uidAfter))
-                        .filter(uid -> !uidBefore.equals(uidAfter)));
+                        .filter(_ -> !uidBefore.equals(uidAfter)));
     }
 
     private Owner withValuesInEffect(Owner guest, List<ObjectChange> sections, long index)
@@ -404,7 +404,7 @@ final class ChangeReader {
                     ObjectKey key = new ObjectKey(kind, row.text(4), row.text(5));
                     return parts.computeIfAbsent(
                                     new Part(row.number(1), row.text(2), key),
-                                    part -> new ArrayList<>())
+                                    _ -> new ArrayList<>())
                             .add(setting(kind, row));
                 },
                 values);
@@ -412,7 +412,7 @@ final class ChangeReader {
         parts.forEach((part, settings) ->
                 objects.computeIfAbsent(
                                 pathsOfGuests.getOrDefault(part.object(), part.path()),
-                                path -> new ArrayList<>())
+                                _ -> new ArrayList<>())
                         .add(object(part.key(), settings)));
         return objects;
     }
@@ -429,7 +429,7 @@ final class ChangeReader {
     }
 
     private static ObjectChange object(ObjectKey key, List<SettingChange> settings) {
-        SettingChange first = settings.get(0); // the empty name comes before all others
+        SettingChange first = settings.getFirst(); // the empty name comes before all others
         if (!first.name().equals(ViewSchema.EXISTS)) {
             return new ObjectChange(key, Effect.CHANGED, settings);
         }

@@ -206,8 +206,8 @@ final class ChangeRecorder {
         List<StepReader.Part> parts = step.parts();
         Optional<OpenChange> continued = Optional.empty();
         if (step.transfer().isEmpty()) {
-            List<FileStep> files = parse(parts.get(0), entry.index());
-            parts = List.of(parser -> files); // parsed only once
+            List<FileStep> files = parse(parts.getFirst(), entry.index());
+            parts = List.of(_ -> files); // parsed only once
             for (FileStep file : files) {
                 traces |= step.trace().evidence(file, entry);
             }
@@ -449,7 +449,7 @@ final class ChangeRecorder {
                         || (isSecondOfId && !file.isUnchanged()),
                 change.opaquePaths.contains(file.path()),
                 guest.formerUid().orElse(null),
-                guest.formerUid().map(former -> guest.uid()).orElse(null));
+                guest.formerUid().map(_ -> guest.uid()).orElse(null));
     }
 
     /** Frees the memory that only a backlog needs. */

@@ -172,7 +172,7 @@ final class ChangeSearch {
                     out.accept(
                             reader.change(
                                     ChangeReader.head(row),
-                                    file -> true,
+                                    _ -> true,
                                     UnaryOperator.identity(),
                                     true));
                     return true;
@@ -340,7 +340,7 @@ final class ChangeSearch {
     /** Finds the names that the file at a path had before, and those that it got afterwards. */
     private void followNames(String path) throws IOException {
         periods.add(new Period(path, 0, OPEN));
-        Period newest = periods.get(0);
+        Period newest = periods.getFirst();
         for (Optional<Move> move = departure(newest);
                 move.isPresent() && periods.size() < NAMES_MAX;
                 move = departure(newest)) {
@@ -545,7 +545,7 @@ final class ChangeSearch {
         if (guest != null && search.isPresent()) {
             List<String> patterns = search.get().patterns(head, query.byline(head));
             if (!patterns.isEmpty()
-                    && !searchedObjects(patterns.get(0)).contains(Long.toString(guest.id()))) {
+                    && !searchedObjects(patterns.getFirst()).contains(Long.toString(guest.id()))) {
                 return false;
             }
         }

@@ -203,7 +203,7 @@ final class Cleanups {
             if (losesOnlyPrivileges(edit)
                     && (isAboutOthers
                             || (roleCount > 1
-                                    && edit.settings().get(0).removed().size() == 1
+                                    && edit.settings().getFirst().removed().size() == 1
                                     && losesRetiredSetting(edit)))) {
                 found.add(new CleanedUp(edit, Optional.empty(), Optional.empty()));
             }
@@ -219,8 +219,8 @@ final class Cleanups {
         return isOfRole(edit)
                 && edit.effect() == Effect.CHANGED
                 && edit.settings().size() == 1
-                && edit.settings().get(0).form().hasItems()
-                && edit.settings().get(0).added().isEmpty();
+                && edit.settings().getFirst().form().hasItems()
+                && edit.settings().getFirst().added().isEmpty();
     }
 
     /** A token without its user, and grants without their token or role. */

@@ -98,8 +98,8 @@ public final class CompleteListing {
         boolean isThere = edit.sizeAfter() != PathChange.ABSENT;
         ChangedFile file =
                 new ChangedFile(
-                        Optional.of(edit.path()).filter(path -> wasThere),
-                        Optional.of(edit.place()).filter(path -> isThere),
+                        Optional.of(edit.path()).filter(_ -> wasThere),
+                        Optional.of(edit.place()).filter(_ -> isThere),
                         edit.firstIndex() - 1,
                         edit.index(),
                         edit.kind() == PathChange.Kind.MAKE_DIRECTORY,

@@ -149,7 +149,7 @@ public final class Coverage {
     }
 
     private void add(Gap next, long previousStep) {
-        Gap last = gaps.isEmpty() ? null : gaps.get(gaps.size() - 1);
+        Gap last = gaps.isEmpty() ? null : gaps.getLast();
         boolean resets = next.versionBefore == 0;
         if (last == null
                 || !(resets
@@ -190,7 +190,7 @@ public final class Coverage {
 
     /** The words for one or more gaps together, which are given with the oldest first. */
     public static String words(List<Gap> gaps, ZoneId zone) {
-        Gap first = gaps.get(0);
+        Gap first = gaps.getFirst();
         if (gaps.size() == 1) {
             return first.words(zone);
         }
@@ -209,8 +209,8 @@ public final class Coverage {
     }
 
     private static String span(List<Gap> gaps, ZoneId zone) {
-        long from = gaps.get(0).timeMillis();
-        long to = gaps.get(gaps.size() - 1).toMillis;
+        long from = gaps.getFirst().timeMillis();
+        long to = gaps.getLast().toMillis;
         return gaps.size() == 1
                 ? TimeText.span(from, to, zone)
                 : "in %d gaps between %s and %s"
@@ -225,8 +225,8 @@ public final class Coverage {
         ZoneId zone = ZoneId.systemDefault();
         List<String> parts = new ArrayList<>();
         for (List<Gap> group : folded(gaps(query))) {
-            if (group.get(0).isStart()) {
-                long millis = group.get(group.size() - 1).toMillis;
+            if (group.getFirst().isStart()) {
+                long millis = group.getLast().toMillis;
                 parts.add("begins at " + TimeText.withZone(millis, zone));
             } else if (group.size() == 1) {
                 parts.add("has a gap " + span(group, zone));

@@ -91,7 +91,7 @@ final class FactRecorder {
                     Map<String, String> settings =
                             stored.computeIfAbsent(
                                     new ObjectKey(kind, row.text(2), row.text(3)),
-                                    key -> new LinkedHashMap<>());
+                                    _ -> new LinkedHashMap<>());
                     if (!row.text(4).equals(EXISTS)) {
                         settings.put(row.text(4), row.text(5));
                     }
@@ -109,7 +109,7 @@ final class FactRecorder {
     boolean hasHad(long object, ConfigObject version) throws IOException {
         ObjectKey key = version.key();
         for (SettingChange setting :
-                ObjectChange.between(Map.of(), Map.of(key, version)).get(0).settings()) {
+                ObjectChange.between(Map.of(), Map.of(key, version)).getFirst().settings()) {
             long count =
                     database.number(
                             """

@@ -77,7 +77,7 @@ record FileStep(
 
     /** A temporary file or an editor's copy beside a credential is none. */
     private static Optional<ObjectKey> credentialAt(String path) {
-        return Credentials.keyOf(path).filter(key -> ChangeFilter.isInView(path));
+        return Credentials.keyOf(path).filter(_ -> ChangeFilter.isInView(path));
     }
 
     /** Whether the view reads such a file, and cannot read one of these versions. */

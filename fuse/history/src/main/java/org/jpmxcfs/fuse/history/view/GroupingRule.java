@@ -98,7 +98,7 @@ enum GroupingRule {
             facts ->
                     facts.isSameManualEdit() && facts.isSameProcess() && facts.has(Contact.BACKUP)),
 
-    UNRELATED(false, facts -> true);
+    UNRELATED(false, _ -> true);
 
     private static final long SAVE_SECONDS_MAX = 5;
 

@@ -116,7 +116,7 @@ public final class GuestFinder {
                             "%s is the name of several users: %s; give one with its realm"
                                     .formatted(word, String.join(", ", users))));
         }
-        return users.isEmpty() ? Optional.empty() : objects(users.get(0));
+        return users.isEmpty() ? Optional.empty() : objects(users.getFirst());
     }
 
     /**
@@ -170,7 +170,7 @@ public final class GuestFinder {
         return List.of(named, existing, earlier, all).stream()
                 .filter(guests -> !guests.isEmpty())
                 .findFirst()
-                .map(guests -> guests.get(guests.size() - 1));
+                .map(guests -> guests.getLast());
     }
 
     /** The guest that has an id now, if it also had it after an entry. */

@@ -197,10 +197,10 @@ final class GuestRecorder {
         }
         // An editor has just renamed the file, in order to create it again.
         if (!ended.isEmpty()
-                && ended.get(0).movedAwayMillis() != 0
-                && Math.abs(change.seconds * 1_000 - ended.get(0).movedAwayMillis())
+                && ended.getFirst().movedAwayMillis() != 0
+                && Math.abs(change.seconds * 1_000 - ended.getFirst().movedAwayMillis())
                         <= HistoryView.PAUSE_SECONDS_MAX * 1_000) {
-            return Optional.of(ended.get(0).life());
+            return Optional.of(ended.getFirst().life());
         }
         if (definition(created).uid().isPresent()) {
             ended = ended.stream().filter(one -> one.life().uid().isEmpty()).toList();
@@ -358,7 +358,7 @@ final class GuestRecorder {
                         file.path(),
                         name,
                         uid,
-                        Optional.of(life.uid()).filter(former -> isEdit));
+                        Optional.of(life.uid()).filter(_ -> isEdit));
         if (!next.equals(life)) {
             database.run(
                     "UPDATE objects SET path = ?, guest_name = ?, uid = ? WHERE id = ?",

@@ -304,7 +304,7 @@ public final class HistoryView implements AutoCloseable {
                     "the changes %s all have the ID %s; give the number of one"
                             .formatted(numbers, name));
         }
-        return numbers.get(0);
+        return numbers.getFirst();
     }
 
     /** Passes changes to a consumer, oldest first, until that returns false. */
@@ -435,7 +435,7 @@ public final class HistoryView implements AutoCloseable {
             List<GuestLife.Period> periods = of.guest().periods();
             long end = of.guest().endIndex().getAsLong();
             long before = head(end).map(ChangeHead::firstIndex).orElse(end) - 1;
-            return Math.max(periods.get(periods.size() - 1).firstIndex(), before);
+            return Math.max(periods.getLast().firstIndex(), before);
         }
         return ViewSchema.OPEN - 1;
     }

@@ -41,8 +41,7 @@ final class ObjectRecorder {
         for (FileStep file : files) {
             GuestPath guest = GuestPath.parse(file.path());
             if (guest != null) {
-                byGuest.computeIfAbsent(ObjectFile.keyOf(guest), key -> new ArrayList<>())
-                        .add(file);
+                byGuest.computeIfAbsent(ObjectFile.keyOf(guest), _ -> new ArrayList<>()).add(file);
             } else if (file.after().objects().isPresent()) {
                 recordFile(file, cause);
             }

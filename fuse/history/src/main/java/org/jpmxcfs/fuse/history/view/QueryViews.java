@@ -142,7 +142,7 @@ public final class QueryViews {
                 texts ->
                         Optional.ofNullable(
                                 PropertyString.options(texts.get(0)).get(texts.get(1))));
-        query.define("name_of", 1, codes -> name(codes.get(0)));
+        query.define("name_of", 1, codes -> name(codes.getFirst()));
         query.define("by_name", 1, texts -> Optional.of(byName(texts.get(0))));
         query.define("bytes", 1, texts -> bytes(texts.get(0)));
         query.define(

@@ -232,7 +232,7 @@ final class StepReader {
             if (guest == null) {
                 others.add(List.of(path));
             } else {
-                ofGuests.computeIfAbsent(guest.id(), id -> new ArrayList<>()).add(path);
+                ofGuests.computeIfAbsent(guest.id(), _ -> new ArrayList<>()).add(path);
             }
         }
         BiFunction<VersionParser, String, FileStep> read =
@@ -271,7 +271,7 @@ final class StepReader {
         String place = change.place();
         boolean isMoved = !place.equals(change.path()) && before.containsKey(change.path());
         boolean isUnchanged = isSavedAsItWas || change.kind() == PathChange.Kind.SET_MTIME;
-        Optional<String> source = Optional.of(change.path()).filter(path -> isMoved);
+        Optional<String> source = Optional.of(change.path()).filter(_ -> isMoved);
         RawFile after = find(place);
         Part part =
                 parser -> {
@@ -389,7 +389,7 @@ final class StepReader {
                         sizeOf(before.values()) + sizeOf(after.values()),
                         Optional.of(transfer),
                         SaveTrace.NONE,
-                        step -> Optional.empty()));
+                        _ -> Optional.empty()));
     }
 
     /** The version of each path, and of the root. */

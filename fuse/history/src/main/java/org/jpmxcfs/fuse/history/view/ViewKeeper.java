@@ -77,7 +77,7 @@ public final class ViewKeeper implements AutoCloseable {
                     "view",
                     RETRY_NANOS,
                     this::advance,
-                    (reason, cause) ->
+                    (reason, _) ->
                             LOG.warn("the view of the history is not kept up to date: {}", reason));
     private final AtomicLong questions = new AtomicLong();
     private volatile Round newest = new Round(0, 0, 0, "");

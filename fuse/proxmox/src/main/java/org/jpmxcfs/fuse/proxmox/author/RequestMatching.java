@@ -181,10 +181,9 @@ final class RequestMatching {
             if (isNews && !user.isEmpty() && user.length() <= Limits.API_TEXT_BYTES_MAX) {
                 Author by = save.first.by.workingFor(user, common(save, Request::text));
                 long firstIndex = save.first.firstIndex;
-                Match last =
-                        save.sharesRequestWith(previous) ? matches.get(matches.size() - 1) : null;
+                Match last = save.sharesRequestWith(previous) ? matches.getLast() : null;
                 if (last != null && last.by.equals(by) && last.client.equals(client)) {
-                    firstIndex = matches.remove(matches.size() - 1).firstIndex;
+                    firstIndex = matches.removeLast().firstIndex;
                 }
                 matches.add(new Match(firstIndex, save.last.lastIndex, by, client));
                 named.put(save.worker(), save);
@@ -224,7 +223,7 @@ final class RequestMatching {
     private static String common(Save save, Function<Request, String> part) {
         List<String> texts =
                 save.settled.stream().map(line -> line.request).map(part).distinct().toList();
-        return texts.size() == 1 ? texts.get(0) : "";
+        return texts.size() == 1 ? texts.getFirst() : "";
     }
 
     /** The best explanations of the saves of one subject. */
@@ -285,7 +284,7 @@ final class RequestMatching {
             possible.forEach((save, lines) -> {
                 for (Logged line : lines) {
                     if (line.request.ending() != Ending.FAILED && !leftOut.contains(save)) {
-                        choices.computeIfAbsent(line, none -> new ArrayList<>()).add(save);
+                        choices.computeIfAbsent(line, _ -> new ArrayList<>()).add(save);
                     }
                 }
             });

@@ -56,7 +56,7 @@ public final class ChangeCheck {
     GuestFacts factsOf(GuestPath guest, byte[] content) {
         return guests.computeIfAbsent(
                 new GuestVersion(guest, ByteBuffer.wrap(content)),
-                absent -> GuestFacts.of(guest, content));
+                _ -> GuestFacts.of(guest, content));
     }
 
     /**

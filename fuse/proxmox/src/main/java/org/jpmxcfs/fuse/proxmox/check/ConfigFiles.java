@@ -103,7 +103,7 @@ final class ConfigFiles {
         if (!isRead(path) || Arrays.equals(contents.get(path), content.orElse(null))) {
             return hasNodeChanged;
         }
-        contents.compute(path, (key, old) -> content.orElse(null));
+        contents.compute(path, (_, _) -> content.orElse(null));
         parsed.remove(path);
         if (path.equals(FirewallFile.OF_CLUSTER)) { // the others use its names
             parsed.keySet().removeIf(other -> FirewallLevel.of(other).isPresent());
@@ -115,7 +115,7 @@ final class ConfigFiles {
     private boolean updateNode(String path, boolean exists) {
         String node = path.split("/", 3)[1];
         int nodeCount = nodeFiles.size();
-        Set<String> paths = nodeFiles.computeIfAbsent(node, absent -> new HashSet<>());
+        Set<String> paths = nodeFiles.computeIfAbsent(node, _ -> new HashSet<>());
         if (exists) {
             paths.add(path);
         } else {

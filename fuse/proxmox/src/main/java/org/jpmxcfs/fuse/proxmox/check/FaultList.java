@@ -37,6 +37,6 @@ final class FaultList {
     private static ConfigFault rest(Group group, int count) {
         String text = "has " + Plural.of(count, "more finding") + " of this kind";
         String subject = ConfigFiles.lastingName(group.file) + " " + text;
-        return new ConfigFault(group.code, FaultPlace.of(group.file), text, subject, path -> true);
+        return new ConfigFault(group.code, FaultPlace.of(group.file), text, subject, _ -> true);
     }
 }

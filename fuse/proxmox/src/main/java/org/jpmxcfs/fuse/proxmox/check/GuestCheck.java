@@ -141,7 +141,7 @@ final class GuestCheck {
     }
 
     private void note(GuestFacts guest, FindingCode code, String words) {
-        owners.computeIfAbsent(new Possession(code, words), key -> new TreeSet<>()).add(guest.id());
+        owners.computeIfAbsent(new Possession(code, words), _ -> new TreeSet<>()).add(guest.id());
     }
 
     private void addDuplicate(Possession thing, Set<String> ids) {

@@ -135,8 +135,8 @@ record GuestFacts(
         devices.forEach((setting, value) ->
                 Disk.hostPath(setting, value)
                         .filter(it -> it.matches("/dev/disk/by-(id|uuid)/.+"))
-                        .filter(it -> !Disk.isUnused(setting))
-                        .filter(it -> !PropertyString.has(value, "shared", true))
+                        .filter(_ -> !Disk.isUnused(setting))
+                        .filter(_ -> !PropertyString.has(value, "shared", true))
                         .ifPresent(disks::add));
         return Set.copyOf(disks);
     }

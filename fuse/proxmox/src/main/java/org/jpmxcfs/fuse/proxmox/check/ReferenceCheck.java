@@ -67,13 +67,13 @@ final class ReferenceCheck {
     /** Whether a line gives a right to a guest, which is also how one is allowed to create it. */
     static boolean isPermissionOfGuest(String path, Section part) {
         return path.equals(UserFile.PATH)
-                && UserFile.entryIn(part.lines().get(0))
+                && UserFile.entryIn(part.lines().getFirst())
                         .filter(it -> it.value("path").startsWith("/vms/"))
                         .isPresent();
     }
 
     private Set<String> known(Target target) {
-        return known.computeIfAbsent(target, key -> new HashSet<>());
+        return known.computeIfAbsent(target, _ -> new HashSet<>());
     }
 
     private void findKnown() {

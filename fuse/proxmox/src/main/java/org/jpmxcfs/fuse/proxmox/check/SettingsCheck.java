@@ -121,7 +121,7 @@ final class SettingsCheck {
     }
 
     private static void note(Map<String, Set<String>> holders, String thing, String holder) {
-        holders.computeIfAbsent(thing, absent -> new TreeSet<>()).add(holder);
+        holders.computeIfAbsent(thing, _ -> new TreeSet<>()).add(holder);
     }
 
     private void addShared(String path, String words, Map<String, Set<String>> holders) {

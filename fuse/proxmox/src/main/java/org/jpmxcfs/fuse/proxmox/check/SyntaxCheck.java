@@ -50,7 +50,7 @@ final class SyntaxCheck {
         if (text.indexOf('\0') >= 0) {
             String reason = "Proxmox cannot read it, as it is not in UTF-8, maybe in UTF-16";
             addOfFile(FindingCode.UNREADABLE_FILE, reason + ": save it as UTF-8");
-            return reader.apply(text, diagnostic -> {});
+            return reader.apply(text, _ -> {});
         }
         if (saved.startsWith(BYTE_ORDER_MARK)) {
             String reason = "it begins with a byte-order mark, so Proxmox misreads its first line";
@@ -60,7 +60,7 @@ final class SyntaxCheck {
         T result = reader.apply(text, diagnostic -> add(diagnostic, dropped));
         if (saved.contains("\r\n")) {
             FaultList asSaved = new FaultList();
-            var unused = reader.apply(withoutMark(), diagnostic -> add(diagnostic, asSaved));
+            var _ = reader.apply(withoutMark(), diagnostic -> add(diagnostic, asSaved));
             if (!findings(asSaved).equals(findings(dropped))) {
                 String reason = "it has Windows line ends, so Proxmox ignores parts of it";
                 addOfFile(FindingCode.WINDOWS_LINE_ENDS, reason + ": save it with Unix line ends");

@@ -66,7 +66,7 @@ final class AccessForm implements FileForm {
             if (definitions.isEmpty()) {
                 Optional<Field> line = UserFile.newLineIn(text);
                 if (line.isPresent()) {
-                    newLines.computeIfAbsent(line.get().name(), type -> new StringJoiner("\n"))
+                    newLines.computeIfAbsent(line.get().name(), _ -> new StringJoiner("\n"))
                             .add(StoredItems.decode(line.get().value()));
                 } else if (!text.isBlank()) {
                     parsed.otherLines.add(text);
@@ -119,7 +119,7 @@ final class AccessForm implements FileForm {
             roles.forEach(
                     role -> settings.put(StoredItems.decode(role), StoredItems.decode(terms)));
             return users.stream()
-                    .filter(user -> !roles.isEmpty())
+                    .filter(_ -> !roles.isEmpty())
                     .map(user ->
                             new ObjectKey(
                                     ObjectKind.PERMISSION, path + " " + StoredItems.decode(user)))

@@ -75,8 +75,8 @@ abstract class BlockForm implements FileForm {
             } else if (isContinued(key, setting.name())) {
                 settings.putIfAbsent(setting.name(), ""); // for its place in the order
                 continued
-                        .computeIfAbsent(key, absent -> new HashMap<>())
-                        .computeIfAbsent(setting.name(), absent -> new ArrayList<>())
+                        .computeIfAbsent(key, _ -> new HashMap<>())
+                        .computeIfAbsent(setting.name(), _ -> new ArrayList<>())
                         .add(setting.value());
             } else {
                 settings.put(setting.name(), setting.value());
@@ -102,7 +102,7 @@ abstract class BlockForm implements FileForm {
         if (blocks.isEmpty()) {
             throw FileForm.cannotHold(key);
         }
-        Block last = blocks.get(blocks.size() - 1);
+        Block last = blocks.getLast();
         if (isInHeader(key, setting)) {
             Map<String, String> inHeader =
                     value.map(text -> Map.of(setting, text)).orElse(Map.of());
@@ -183,7 +183,7 @@ abstract class BlockForm implements FileForm {
     /** Puts lines in the places of others, so that comments between them stay where they are. */
     private static void replace(List<String> lines, List<Integer> places, List<String> written) {
         int common = Math.min(places.size(), written.size());
-        lines.addAll(places.get(places.size() - 1) + 1, written.subList(common, written.size()));
+        lines.addAll(places.getLast() + 1, written.subList(common, written.size()));
         for (int i = places.size() - 1; i >= 0; i--) {
             int place = places.get(i);
             if (i < common) {

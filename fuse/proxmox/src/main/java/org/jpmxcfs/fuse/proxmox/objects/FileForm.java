@@ -33,7 +33,7 @@ interface FileForm {
             isTooLarge |= objects.size() >= OBJECTS_MAX && !objects.containsKey(key);
             return isTooLarge
                     ? new LinkedHashMap<>()
-                    : objects.computeIfAbsent(key, absent -> new LinkedHashMap<>());
+                    : objects.computeIfAbsent(key, _ -> new LinkedHashMap<>());
         }
 
         /** Adds a normalized object, without a copy unless an earlier line has its key, too. */
@@ -42,7 +42,7 @@ interface FileForm {
             isTooLarge |= normalized.size() > OBJECTS_MAX;
             if (first != null) {
                 isOnlyLines |= !object.key().isImplicit();
-                objects.computeIfAbsent(object.key(), key -> new LinkedHashMap<>(first.settings()))
+                objects.computeIfAbsent(object.key(), _ -> new LinkedHashMap<>(first.settings()))
                         .putAll(object.settings());
             }
         }

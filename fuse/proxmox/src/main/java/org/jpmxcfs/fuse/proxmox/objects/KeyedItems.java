@@ -78,7 +78,7 @@ public record KeyedItems(ObjectKind kind, String setting) {
 
     /** The kind of device that the setting is. */
     public Optional<Device> device() {
-        return Device.of(setting).filter(device -> kind.isGuest());
+        return Device.of(setting).filter(_ -> kind.isGuest());
     }
 
     private ValueForm form() {

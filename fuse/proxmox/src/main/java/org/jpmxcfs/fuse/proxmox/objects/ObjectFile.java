@@ -257,8 +257,8 @@ public final class ObjectFile {
 
     private List<String> lines() {
         List<String> lines = new ArrayList<>(List.of(text.orElse("").split("\n", -1)));
-        if (lines.get(lines.size() - 1).isEmpty()) {
-            lines.remove(lines.size() - 1); // what follows the last line feed
+        if (lines.getLast().isEmpty()) {
+            lines.removeLast(); // what follows the last line feed
         }
         return lines;
     }

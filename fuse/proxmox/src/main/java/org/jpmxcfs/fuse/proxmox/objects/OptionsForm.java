@@ -31,7 +31,7 @@ final class OptionsForm extends BlockForm {
         if (object.kind().isGuest()) {
             for (Map<String, String> settings : parsed.objects.values()) {
                 settings.computeIfPresent(
-                        GuestIdentity.META, (name, value) -> GuestIdentity.settingsIn(value));
+                        GuestIdentity.META, (_, value) -> GuestIdentity.settingsIn(value));
                 settings.remove(GuestIdentity.META, "");
             }
         }

@@ -65,7 +65,7 @@ public final class SecretOwners {
         if (path.equals(SecretFile.SECOND_FACTORS.path())) {
             return usersIn(SecretFile.SECOND_FACTORS, content, UnaryOperator.identity());
         }
-        return ofFile(path).filter(owner -> content.isPresent()).map(Set::of).orElse(Set.of());
+        return ofFile(path).filter(_ -> content.isPresent()).map(Set::of).orElse(Set.of());
     }
 
     private static Set<ObjectKey> usersIn(

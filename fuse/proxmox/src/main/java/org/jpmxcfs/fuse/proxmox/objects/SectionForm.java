@@ -65,7 +65,7 @@ final class SectionForm extends BlockForm {
     String writeHeader(ConfigObject object) {
         String type =
                 object.setting(ConfigObject.TYPE)
-                        .filter(name -> SectionFile.hasTypes(path))
+                        .filter(_ -> SectionFile.hasTypes(path))
                         .map(name -> name + ": ")
                         .orElse("");
         return Names.ofText(type + object.key().name().substring(prefix.length()));

@@ -140,7 +140,7 @@ public record SettingRow(
                 default -> throw new IllegalArgumentException("unknown word " + words.get(i));
             }
         }
-        return new Referent(words.get(0), place, ifGone);
+        return new Referent(words.getFirst(), place, ifGone);
     }
 
     /** The name of the constant of an enum for which a word of the table stands. */

@@ -219,7 +219,7 @@ final class ClusterDemoCommand extends PrintingCommand {
 
     private void print(DemoDirectory demo, List<NodeStatus> statuses, Optional<String> link)
             throws UserException {
-        String leader = ((RaftStatus) statuses.get(statuses.size() - 1).order().cluster()).leader();
+        String leader = ((RaftStatus) statuses.getLast().order().cluster()).leader();
         if (json.isWanted()) {
             json.print(
                     new DemoState(
@@ -240,7 +240,7 @@ final class ClusterDemoCommand extends PrintingCommand {
     /** Commands to try. They never kill the node that serves the web UI. */
     static String suggestions(DemoDirectory demo, String leader, boolean hasWeb, String program) {
         boolean sparesLeader = hasWeb && leader.equals(DemoCluster.WEB_NODE);
-        String first = sparesLeader ? DemoDirectory.NODES.get(0) : leader;
+        String first = sparesLeader ? DemoDirectory.NODES.getFirst() : leader;
         List<String> others =
                 DemoDirectory.NODES.stream().filter(node -> !node.equals(first)).toList();
         return """

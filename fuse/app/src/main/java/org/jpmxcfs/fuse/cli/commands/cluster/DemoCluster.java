@@ -174,7 +174,8 @@ final class DemoCluster {
         if (status != 0) {
             throw new UserException(
                     "the demo's 'cluster %s' failed (%s); try again with '%s'"
-                            .formatted(words.get(0), err.toString().strip(), demo.startCommand()));
+                            .formatted(
+                                    words.getFirst(), err.toString().strip(), demo.startCommand()));
         }
         return out.toString().strip();
     }

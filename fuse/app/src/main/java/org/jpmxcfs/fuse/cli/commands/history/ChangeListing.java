@@ -69,7 +69,7 @@ public record ChangeListing(
         try {
             forEachWithGaps(
                     query,
-                    (change, gap) -> {
+                    (change, _) -> {
                         try {
                             return action.test(expander.expand(change));
                         } catch (IOException e) {
@@ -156,7 +156,7 @@ public record ChangeListing(
         } else {
             List<Change> newest = history.newestChanges(query, count.getAsInt());
             if (!newest.isEmpty() && newest.size() == count.getAsInt()) {
-                gaps.removeIf(gap -> gap.lastIndex() < newest.get(0).head().number());
+                gaps.removeIf(gap -> gap.lastIndex() < newest.getFirst().head().number());
             }
             printAll(newest, print);
         }

@@ -254,7 +254,7 @@ public final class NodeSwitch implements AutoCloseable {
         }
         return sentences(
                 stored.removalBy(next),
-                stored.loweringBy(next).filter(lower -> service.file().isPresent()));
+                stored.loweringBy(next).filter(_ -> service.file().isPresent()));
     }
 
     /** Warns if the first start after {@link #install} needs a long replay. */

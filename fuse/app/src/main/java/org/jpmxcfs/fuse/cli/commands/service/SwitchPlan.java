@@ -73,7 +73,7 @@ public record SwitchPlan(Optional<Handover> handover, List<Step> steps, Outcome 
             Libc.ignoreTerminalSignals();
             handOver(handover.get(), progress);
         }
-        run(steps, text -> {});
+        run(steps, _ -> {});
     }
 
     private static void handOver(Handover handover, Consumer<String> progress) throws IOException {

@@ -117,8 +117,8 @@ public final class ClaimLedger {
     /** The end of a temporary file needs no claim: that of the target identifies the rename. */
     private static List<String> claimedPaths(Entry entry, Tree tree) {
         List<String> paths = new ArrayList<>(Replayer.pathsOf(entry, tree));
-        if (paths.size() == 2 && AtomicWrites.isTemporary(paths.get(0))) {
-            paths.remove(0);
+        if (paths.size() == 2 && AtomicWrites.isTemporary(paths.getFirst())) {
+            paths.removeFirst();
         }
         paths.removeIf(BackgroundPaths::isOfServices);
         return paths;
@@ -194,7 +194,7 @@ public final class ClaimLedger {
 
     /** Notes the present report of another node, or that it has none. */
     synchronized void receive(int node, Optional<AuthorReport> report) {
-        reports.compute(node, (id, old) -> report.orElse(null));
+        reports.compute(node, (_, _) -> report.orElse(null));
     }
 
     synchronized Map<Integer, AuthorReport> reports() {
@@ -274,7 +274,7 @@ public final class ClaimLedger {
                         step.claim.by(),
                         LateAuthor.Source.REPORT,
                         step.claim.client());
-        LateAuthor last = found.isEmpty() ? null : found.get(found.size() - 1);
+        LateAuthor last = found.isEmpty() ? null : found.getLast();
         if (last != null
                 && last.lastIndex() >= step.index - 1
                 && last.origin() == next.origin()

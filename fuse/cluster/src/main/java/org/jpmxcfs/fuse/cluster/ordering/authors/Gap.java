@@ -43,7 +43,7 @@ public final class Gap {
      */
     public record Part(List<String> paths, List<Step> steps) {
         public Step last() {
-            return steps.get(steps.size() - 1);
+            return steps.getLast();
         }
 
         /** The author of all steps; unknown if there were several people. */
@@ -89,7 +89,7 @@ public final class Gap {
                 if (isChangedFile(path)) {
                     GuestPath guest = GuestPath.parse(path);
                     String group = guest == null ? path : "/" + guest.id();
-                    groups.computeIfAbsent(group, first -> new TreeSet<>()).add(path);
+                    groups.computeIfAbsent(group, _ -> new TreeSet<>()).add(path);
                 }
             }
         }
@@ -129,7 +129,7 @@ public final class Gap {
     List<Part> parts(Map<Integer, AuthorReport> reports) {
         List<Part> parts = new ArrayList<>();
         for (Part next : explainedGroups(reports)) {
-            Part last = parts.isEmpty() ? null : parts.get(parts.size() - 1);
+            Part last = parts.isEmpty() ? null : parts.getLast();
             if (last != null && isOneRequest(last, next)) {
                 parts.set(
                         parts.size() - 1,

@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.history.undo.plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -211,9 +210,7 @@ final class ActionPlanner {
     }
 
     private void addDirectories(SortedMap<String, Boolean> wanted) throws IOException {
-        List<String> deepestFirst = new ArrayList<>(wanted.keySet());
-        Collections.reverse(deepestFirst);
-        for (String path : deepestFirst) {
+        for (String path : wanted.reversed().keySet()) { // deepest first
             if (wanted.get(path)) {
                 addParents(path);
                 addDirectory(path);

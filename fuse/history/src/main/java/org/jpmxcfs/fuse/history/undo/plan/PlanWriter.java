@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.history.undo.plan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,8 +122,7 @@ final class PlanWriter {
 
     /** Takes back the begun steps, newest first. Returns the failure with the outcome. */
     private IOException takeBack(IOException failure, Consumer<Action> remaining) {
-        List<Begun> steps = new ArrayList<>(begun.values());
-        Collections.reverse(steps);
+        List<Begun> steps = List.copyOf(begun.values()).reversed();
         List<String> outcomes = new ArrayList<>();
         int count = 0;
         for (Begun one : steps) {
@@ -176,7 +174,7 @@ final class PlanWriter {
                 one.step
                         .update()
                         .filter(sent -> !sent.changesOnlyFile())
-                        .flatMap(sent -> ApiUpdate.of(path, now, content));
+                        .flatMap(_ -> ApiUpdate.of(path, now, content));
         writeAlone(replacement(path, now, content), update);
         return true;
     }
@@ -338,7 +336,7 @@ final class PlanWriter {
         announced.accept(action);
         List<ProxmoxRequest> requests = new ArrayList<>(update.requests());
         update.digest()
-                .ifPresent(digest -> requests.set(0, requests.get(0).with("digest", digest)));
+                .ifPresent(digest -> requests.set(0, requests.getFirst().with("digest", digest)));
         for (ProxmoxRequest request : requests) {
             try {
                 target.api().orElseThrow().send(request);

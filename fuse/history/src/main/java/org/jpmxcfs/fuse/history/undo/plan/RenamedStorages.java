@@ -40,7 +40,7 @@ final class RenamedStorages {
         SectionFile wanted = SectionFile.of(StorageTypes.PATH, storages.wanted());
         for (Action action : actions) {
             Optional<String> removed =
-                    exchange(action).filter(update -> action.refusal().isPresent()).stream()
+                    exchange(action).filter(_ -> action.refusal().isPresent()).stream()
                             .flatMap(update -> update.present().storages().stream())
                             .filter(id -> has(present, id) && !has(wanted, id))
                             .findFirst();
@@ -56,7 +56,7 @@ final class RenamedStorages {
     }
 
     private static Action requireStorages(Action action, SectionFile storages) {
-        return exchange(action).filter(update -> action.refusal().isEmpty()).stream()
+        return exchange(action).filter(_ -> action.refusal().isEmpty()).stream()
                 .flatMap(GuestUpdate::gainedStorages)
                 .filter(id -> !has(storages, id))
                 .findFirst()

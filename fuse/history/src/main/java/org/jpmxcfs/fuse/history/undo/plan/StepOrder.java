@@ -26,10 +26,10 @@ final class StepOrder {
         for (Action action : actions) {
             Optional<ApiUpdate> update =
                     target.api()
-                            .filter(api ->
+                            .filter(_ ->
                                     !action.kind().displacesGuest()
                                             && !direct.contains(action.path()))
-                            .flatMap(api ->
+                            .flatMap(_ ->
                                     ApiUpdate.of(action.path(), action.present(), action.wanted()));
             steps.add(new Step(action, update));
         }

@@ -73,7 +73,7 @@ record ApiRoute(
     private static final Map<String, ApiRoute> BY_LABEL =
             TABLE.lines()
                     .map(line -> List.of(line.split(" +", -1)))
-                    .collect(Collectors.toMap(words -> words.get(0), ApiRoute::parse));
+                    .collect(Collectors.toMap(words -> words.getFirst(), ApiRoute::parse));
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
@@ -118,7 +118,7 @@ record ApiRoute(
         ObjectKind kind = change.key().kind();
         Method method = methodOf(change);
         if (kind == ObjectKind.PERMISSION) {
-            return ofPermission(change.key().name(), change.settings().get(0));
+            return ofPermission(change.key().name(), change.settings().getFirst());
         }
         Map<String, String> parameters = new TreeMap<>();
         Set<String> lists = new HashSet<>();

@@ -64,7 +64,7 @@ final class ClusterUpdate implements ApiUpdate {
 
     @Override
     public Optional<String> digest() {
-        return steps.get(0).digest();
+        return steps.getFirst().digest();
     }
 
     @Override
@@ -74,7 +74,7 @@ final class ClusterUpdate implements ApiUpdate {
                         .flatMap(change -> change.settings().stream())
                         .anyMatch(setting -> !setting.added().isEmpty());
         return addsItems
-                ? PREREQUISITES.getOrDefault(changes.get(0).key().kind(), Set.of())
+                ? PREREQUISITES.getOrDefault(changes.getFirst().key().kind(), Set.of())
                 : Set.of();
     }
 
@@ -127,7 +127,7 @@ final class ClusterUpdate implements ApiUpdate {
     /** The API also registers a subnet with the IPAM. */
     @Override
     public boolean changesOnlyFile() {
-        return changes.get(0).key().kind() != ObjectKind.SUBNET;
+        return changes.getFirst().key().kind() != ObjectKind.SUBNET;
     }
 
     /**

@@ -170,7 +170,8 @@ public final class FileReversal {
             throw new ConflictException(
                     "the secret of %s in %s was changed again"
                             .formatted(
-                                    ProxmoxText.printable(merge.conflicts().get(0)), file.path()));
+                                    ProxmoxText.printable(merge.conflicts().getFirst()),
+                                    file.path()));
         }
         return Reversal.of(
                 merge.items().equals(present.get())

@@ -5,7 +5,6 @@ import static org.jpmxcfs.fuse.proxmox.ProxmoxRequest.Method.DELETE;
 import static org.jpmxcfs.fuse.proxmox.ProxmoxRequest.Method.SET;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +39,7 @@ final class FirewallRequests {
 
     /** Proxmox puts a new rule first, so it stays disabled until it has been moved to its place. */
     static List<ObjectChange> parts(ObjectChange change) {
-        Optional<SettingChange> edit = change.setting(RULES).filter(it -> isOfOneSetting(change));
+        Optional<SettingChange> edit = change.setting(RULES).filter(_ -> isOfOneSetting(change));
         List<String> before = ValueForm.LINES.itemsOf(edit.flatMap(SettingChange::before));
         List<String> after = ValueForm.LINES.itemsOf(edit.flatMap(SettingChange::after));
         int place = firstDifference(before, after);
@@ -110,7 +109,7 @@ final class FirewallRequests {
         } else if (!isOfOneSetting(part)) {
             throw severalEdits();
         }
-        SettingChange setting = part.settings().get(0);
+        SettingChange setting = part.settings().getFirst();
         if (section[0].equals(FirewallLine.ALIASES)) {
             return new Call(ofAlias(own, setting));
         }
@@ -140,11 +139,11 @@ final class FirewallRequests {
         if (networks.size() != 1 || added.size() > 1 || removed.size() > 1) {
             throw severalEdits();
         }
-        String own = route + "/" + networks.get(0);
+        String own = route + "/" + networks.getFirst();
         if (added.isEmpty()) {
             return new ProxmoxRequest(DELETE, own, Map.of());
         }
-        FirewallLine line = added.get(0);
+        FirewallLine line = added.getFirst();
         Map<String, String> values =
                 Map.of("nomatch", line.isExclusion() ? "1" : "0", COMMENT, line.comment());
         return removed.isEmpty()
@@ -172,10 +171,10 @@ final class FirewallRequests {
             String route, List<Map<String, String>> before, List<Map<String, String>> after)
             throws NoRequestException {
         int first = firstDifference(before, after);
-        int last = before.size() - 1 - firstDifference(backwards(before), backwards(after));
+        int last = before.size() - 1 - firstDifference(before.reversed(), after.reversed());
         String own = route + "/" + first;
         if (after.size() > before.size() && without(after, 0).equals(before)) {
-            return new ProxmoxRequest(CREATE, route, after.get(0));
+            return new ProxmoxRequest(CREATE, route, after.getFirst());
         } else if (after.size() < before.size() && without(before, first).equals(after)) {
             return new ProxmoxRequest(DELETE, own, Map.of());
         } else if (after.size() != before.size()) {
@@ -208,12 +207,6 @@ final class FirewallRequests {
             place++;
         }
         return place;
-    }
-
-    private static <T> List<T> backwards(List<T> all) {
-        List<T> copy = new ArrayList<>(all);
-        Collections.reverse(copy);
-        return copy;
     }
 
     private static <T> List<T> with(List<T> all, int place, T one) {

@@ -79,7 +79,7 @@ final class GuestDisks {
                 .map(Disk::volume)
                 .or(() ->
                         value.flatMap(text -> Disk.hostPath(setting, text))
-                                .filter(path -> !Disk.isCd(value.get())));
+                                .filter(_ -> !Disk.isCd(value.get())));
     }
 
     /** Whether a slot has one source before a change, and another one after it. */

@@ -38,7 +38,7 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
 
     /** Empty if there is no such file, or if it cannot be read as a guest. */
     public static Optional<GuestSettings> read(GuestPath guest, Optional<byte[]> content) {
-        return content.flatMap(bytes -> ObjectFile.read(guest.toString(), content))
+        return content.flatMap(_ -> ObjectFile.read(guest.toString(), content))
                 .map(file -> new GuestSettings(ObjectFile.keyOf(guest), file));
     }
 

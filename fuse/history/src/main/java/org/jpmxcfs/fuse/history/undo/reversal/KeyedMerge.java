@@ -27,7 +27,7 @@ record KeyedMerge(Map<String, String> items, List<String> conflicts) {
                 continue;
             }
             if (Objects.equals(after.get(key), present.get(key))) {
-                items.compute(key, (same, item) -> old);
+                items.compute(key, (_, _) -> old);
             } else {
                 conflicts.add(key);
             }

@@ -151,13 +151,12 @@ public final class RequestPlanner {
         for (ConfigObject group : file.objects().values()) {
             if (group.key().kind() == ObjectKind.GROUP) {
                 for (String user : ValueForm.SET.itemsOf(group.setting("users"))) {
-                    groups.computeIfAbsent(user, first -> new ArrayList<>())
-                            .add(group.key().name());
+                    groups.computeIfAbsent(user, _ -> new ArrayList<>()).add(group.key().name());
                 }
             }
         }
         Map<ObjectKey, ConfigObject> objects = new LinkedHashMap<>(file.objects());
-        objects.replaceAll((key, object) -> asInApi(object, groups));
+        objects.replaceAll((_, object) -> asInApi(object, groups));
         return objects;
     }
 
@@ -169,10 +168,10 @@ public final class RequestPlanner {
         } else if (key.kind() == ObjectKind.USER && groups.containsKey(key.name())) {
             settings.put("groups", ValueForm.SET.join(groups.get(key.name())));
         } else if (key.kind() == ObjectKind.JOB) {
-            settings.computeIfPresent("comment", (name, text) -> decoded(text));
+            settings.computeIfPresent("comment", (_, text) -> decoded(text));
         } else if (key.kind() == ObjectKind.HA_RULE) {
             // This route decodes the comment itself, and ignores disable=0.
-            settings.computeIfPresent("comment", (name, text) -> Escapes.encode(decoded(text)));
+            settings.computeIfPresent("comment", (_, text) -> Escapes.encode(decoded(text)));
             settings.remove("disable", "0");
         }
         return new ConfigObject(key, settings);
@@ -187,7 +186,7 @@ public final class RequestPlanner {
         if (client == Client.TAB) { // any save writes what is built in
             changes.removeIf(it -> it.key().isBuiltIn() && it.effect() == Effect.REMOVED);
         }
-        if (changes.size() > 1 && changes.get(0).key().kind().isFirewall()) {
+        if (changes.size() > 1 && changes.getFirst().key().kind().isFirewall()) {
             throw FirewallRequests.severalEdits();
         }
         List<ObjectChange> parts =
@@ -205,7 +204,7 @@ public final class RequestPlanner {
                     steps.isEmpty()
                             && part.effect() == Effect.CHANGED
                             && ApiRoute.of(part, client).checksDigest();
-            Optional<String> digest = content.filter(it -> hasDigest).map(ProxmoxApi::digest);
+            Optional<String> digest = content.filter(_ -> hasDigest).map(ProxmoxApi::digest);
             steps.add(new Step(part, call(part, wanted), digest, back(part)));
         }
         return steps;

@@ -25,7 +25,7 @@ public final class RuleOrder {
     public static boolean isConfirmed(
             List<String> planned, List<String> before, List<List<String>> versions) {
         List<String> merged = before;
-        List<String> base = versions.get(0);
+        List<String> base = versions.getFirst();
         for (List<String> version : withoutReversed(versions)) {
             // A version in conflict is skipped: the next one may no longer be.
             Optional<List<String>> next = SequenceMerge.of(merged, base, version, true);
@@ -34,7 +34,7 @@ public final class RuleOrder {
                 base = version;
             }
         }
-        return base.equals(versions.get(versions.size() - 1))
+        return base.equals(versions.getLast())
                 && common(merged, planned).equals(common(planned, merged));
     }
 

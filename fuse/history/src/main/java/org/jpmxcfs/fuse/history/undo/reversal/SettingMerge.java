@@ -71,7 +71,7 @@ public record SettingMerge(ObjectFile withOurs, ObjectFile withTheirs, List<Stri
                 Optional<ConfigObject> own = ours.find(key);
                 if (conflict.effect() == ObjectChange.Effect.CHANGED
                         && (key.isImplicit() || result.find(key).isPresent())) {
-                    SettingChange setting = conflict.settings().get(0);
+                    SettingChange setting = conflict.settings().getFirst();
                     result = result.with(key, setting.name(), setting.before());
                 } else {
                     result = own.isPresent() ? result.with(own.get()) : result.without(key);
@@ -85,7 +85,7 @@ public record SettingMerge(ObjectFile withOurs, ObjectFile withTheirs, List<Stri
 
     private static String name(ObjectChange conflict) {
         return conflict.effect() == ObjectChange.Effect.CHANGED
-                ? conflict.key().describe(conflict.settings().get(0).name())
+                ? conflict.key().describe(conflict.settings().getFirst().name())
                 : conflict.key().toString();
     }
 }

@@ -53,6 +53,6 @@ public record VolumeFacts(
     /** Another guest that has the volume of a disk which is not meant to be shared. */
     Optional<GuestPath> holderOf(Disk disk) {
         return Optional.ofNullable(otherGuests.get(disk.volume()))
-                .filter(other -> !PropertyString.has(disk.value(), "shared", true));
+                .filter(_ -> !PropertyString.has(disk.value(), "shared", true));
     }
 }
