@@ -30,7 +30,7 @@ final class DelayedSwitch implements AutoCloseable {
                 new ArrayList<>(
                         List.of(
                                 "nsenter",
-                                "--net=/run/netns/" + hosts.get(0).bridge(),
+                                "--net=/run/netns/" + hosts.getFirst().bridge(),
                                 "chrt",
                                 "--fifo",
                                 "50"));
@@ -55,7 +55,7 @@ final class DelayedSwitch implements AutoCloseable {
                 DatagramSocket far = socketOn(hosts.get(1))) {
             return Latencies.of(
                             ECHOES,
-                            echo -> {
+                            _ -> {
                                 pass(near, far);
                                 pass(far, near);
                             })

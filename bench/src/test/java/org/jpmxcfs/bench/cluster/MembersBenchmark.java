@@ -100,13 +100,13 @@ public final class MembersBenchmark implements Callable<Integer> {
             AccountedMember next = new AccountedMember(name);
             next.start(members.isEmpty() ? machines::found : () -> join(name)).get();
             members.add(next);
-            await("all are online for the first", () -> seesAll(members.get(0)));
+            await("all are online for the first", () -> seesAll(members.getFirst()));
         }
         awaitOfAll("all are online for all", this::seesAll);
     }
 
     private TestMembers.Running join(String name) throws Exception {
-        return machines.join(name, members.get(0).running());
+        return machines.join(name, members.getFirst().running());
     }
 
     private boolean seesAll(AccountedMember member) {
@@ -143,7 +143,7 @@ public final class MembersBenchmark implements Callable<Integer> {
         double[] seconds = new double[LOSS_COUNT];
         for (int loss = 0; loss < LOSS_COUNT; loss++) {
             AccountedMember leader = leader();
-            AccountedMember client = members.get(members.get(0) == leader ? 1 : 0);
+            AccountedMember client = members.get(members.getFirst() == leader ? 1 : 0);
             Location file = Location.of("loss-%d-%d".formatted(members.size(), loss));
             long beginNanos = System.nanoTime();
             leader.sequencer().halt();

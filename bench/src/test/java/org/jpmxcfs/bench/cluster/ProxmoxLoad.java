@@ -45,7 +45,7 @@ final class ProxmoxLoad {
         this.members = List.copyOf(members);
         this.guestsOfEach = guestsOfEach;
         int size = members.size();
-        members.forEach(member -> roundOfEach.add(new ArrayList<>()));
+        members.forEach(_ -> roundOfEach.add(new ArrayList<>()));
         new HaRounds(size, 0, false, (node, by, mutation) -> submit(node - 1, mutation, by))
                 .begin();
         HaRounds.Appender recorder =

@@ -110,7 +110,7 @@ final class BusyDisk {
 
     /** A loop device keeps its settings for its next user. */
     private static void restoreLater(Path setting) throws IOException {
-        String value = Files.readAllLines(setting).get(0);
+        String value = Files.readAllLines(setting).getFirst();
         MachineChanges.undoBy("echo " + value + " >" + ShellWord.of(setting));
     }
 

@@ -106,7 +106,7 @@ final class BusyHost {
 
     /** The files outside its data directory that the daemon has mapped, and its jars. */
     private Set<String> programFiles() throws IOException {
-        Path process = Path.of("/proc", String.valueOf(node.processes().get(0).pid()));
+        Path process = Path.of("/proc", String.valueOf(node.processes().getFirst().pid()));
         Set<String> files = new TreeSet<>();
         for (String line : Files.readAllLines(process.resolve("maps"))) {
             boolean isWritten = line.contains(" rw-s ");

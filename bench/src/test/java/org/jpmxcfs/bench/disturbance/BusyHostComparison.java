@@ -126,11 +126,12 @@ final class BusyHostComparison {
         long[] residentMib = new long[1];
         ClientReport report =
                 new DisturbedRun(cluster, threads)
-                        .during(seen -> {
+                        .during(_ -> {
                             host.begin(load);
                             Thread.sleep(length.toMillis());
                             residentMib[0] =
-                                    ProcessUsage.residentMebibytes(node.processes().get(0).pid());
+                                    ProcessUsage.residentMebibytes(
+                                            node.processes().getFirst().pid());
                             host.end();
                         });
         return new Result(

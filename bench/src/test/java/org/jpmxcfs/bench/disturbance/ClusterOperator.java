@@ -107,7 +107,7 @@ final class ClusterOperator {
             case CLONE -> bootClone();
             case ABSENCE, BIT_FLIP -> keepAway();
             case NAMES -> cutWhileNamesAre(List.of());
-            case WRONG_ADDRESSES -> cutWhileNamesAre(hostLines(node -> raft.spareHost().address()));
+            case WRONG_ADDRESSES -> cutWhileNamesAre(hostLines(_ -> raft.spareHost().address()));
         }
         bootAll();
         require("all members have the same tree", () -> console.member().findsAlike(nodes.size()));
@@ -404,13 +404,13 @@ final class ClusterOperator {
         for (int i = 0; i < SMALL_WRITES; i++) {
             writeStatus(new byte[1]);
         }
-        try (RandomAccessFile file = new RandomAccessFile(closed.get(0).toFile(), "rw")) {
+        try (RandomAccessFile file = new RandomAccessFile(closed.getFirst().toFile(), "rw")) {
             file.seek(file.length() / 2);
             int intact = file.read();
             file.seek(file.length() / 2);
             file.write(intact ^ 1);
         }
-        log("a bit has flipped in " + closed.get(0));
+        log("a bit has flipped in " + closed.getFirst());
     }
 
     /** Writes what cannot be compressed, and waits for the daemon's work in the background. */

@@ -109,7 +109,7 @@ record DisturbanceSequence(int nodeCount, List<Disturbance> disturbances) {
     DisturbanceSequence only(Collection<Integer> indexes) {
         List<Disturbance> kept =
                 disturbances.stream().filter(one -> indexes.contains(one.index())).toList();
-        long idleMillis = kept.isEmpty() ? 0 : kept.get(0).startMillis() - FIRST_MILLIS;
+        long idleMillis = kept.isEmpty() ? 0 : kept.getFirst().startMillis() - FIRST_MILLIS;
         return new DisturbanceSequence(
                 nodeCount, kept.stream().map(one -> one.earlierBy(idleMillis)).toList());
     }

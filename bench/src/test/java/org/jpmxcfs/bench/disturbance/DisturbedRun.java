@@ -55,7 +55,7 @@ final class DisturbedRun {
     ClientReport apply(DisturbanceSequence sequence)
             throws IOException, InterruptedException, ExecutionException {
         return run(
-                seen -> {
+                _ -> {
                     await(submit(sequence.tasksFor(cluster)));
                     return true;
                 },
@@ -105,7 +105,7 @@ final class DisturbedRun {
         prepareTree();
         Observations seen =
                 new Observations(
-                        cluster.nodes(), new GuestMoves(holdersSeenBy(cluster.nodes().get(0))));
+                        cluster.nodes(), new GuestMoves(holdersSeenBy(cluster.nodes().getFirst())));
         Attempts attempts = new Attempts(seen);
         List<Callable<Void>> clients =
                 new ArrayList<>(new ProxmoxClients(cluster, seen, attempts, slowdown).tasks());
@@ -127,7 +127,7 @@ final class DisturbedRun {
 
     private void prepareTree() throws IOException {
         synchronizeNodes();
-        DisturbedNode first = cluster.nodes().get(0);
+        DisturbedNode first = cluster.nodes().getFirst();
         for (DisturbedNode node : cluster.nodes()) {
             makeEmpty(first.path(ProxmoxClients.savesOf(node)));
             makeEmpty(first.path(ProxmoxClients.guestsOf(node)));
@@ -197,7 +197,7 @@ final class DisturbedRun {
         Map<String, List<Integer>> holders = new HashMap<>();
         for (DisturbedNode holder : cluster.nodes()) {
             for (String guest : ProxmoxClients.listGuests(reader, holder)) {
-                holders.computeIfAbsent(guest, name -> new ArrayList<>()).add(holder.number());
+                holders.computeIfAbsent(guest, _ -> new ArrayList<>()).add(holder.number());
             }
         }
         return holders;

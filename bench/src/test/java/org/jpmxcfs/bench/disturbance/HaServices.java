@@ -100,7 +100,7 @@ final class HaServices {
         for (DisturbedNode node : cluster.nodes()) {
             List<RecordedCall> round = HaRecording.REST.firstRound(Caller.LRM, node.number());
             Gaps watchdog = seen.openWatchdog(node);
-            tasks.add(repeat(count -> replay(node, "agent", round, watchdog, new ArrayDeque<>())));
+            tasks.add(repeat(_ -> replay(node, "agent", round, watchdog, new ArrayDeque<>())));
         }
         DisturbedNode manager = cluster.nodes().get(MANAGER_NODE - 1);
         Gaps watchdog = seen.openWatchdog(manager);
@@ -155,7 +155,7 @@ final class HaServices {
         holders.sort(
                 Comparator.comparing((Holder one) -> one.isOnline() || one.guests().isEmpty())
                         .thenComparingInt(one -> -one.guests().size()));
-        Holder source = holders.remove(0);
+        Holder source = holders.removeFirst();
         List<DisturbedNode> targets =
                 holders.stream().filter(Holder::isOnline).map(Holder::node).toList();
         List<Move> moves = new ArrayList<>();

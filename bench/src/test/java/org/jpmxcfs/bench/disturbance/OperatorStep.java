@@ -109,7 +109,7 @@ record OperatorStep(
             case TARGET -> ranks.get(0);
             case CONSOLE -> ranks.get(1);
             case DOWN -> ranks.get(2);
-            case SECOND_TARGET -> ranks.get(ranks.size() - 1);
+            case SECOND_TARGET -> ranks.getLast();
         };
     }
 

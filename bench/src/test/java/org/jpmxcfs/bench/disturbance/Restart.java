@@ -36,7 +36,7 @@ record Restart(DisturbedNode node, Engine engine) {
 
     /** Returns the milliseconds from the signal until the next daemon has taken a change. */
     long time(boolean isCrash) throws Exception {
-        ProcessHandle started = node.processes().get(0);
+        ProcessHandle started = node.processes().getFirst();
         ProcessHandle daemon =
                 engine == Engine.PMXCFS ? started : started.children().findAny().orElseThrow();
         long startNanos = System.nanoTime();

@@ -109,7 +109,7 @@ public final class SlowDiskServer extends FuseStubFS {
             stat.st_mode.set(FileStat.S_IFREG | 0700);
             stat.st_size.set(disk.image.size());
             return 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return -ErrorCodes.EIO();
         }
     }
@@ -123,7 +123,7 @@ public final class SlowDiskServer extends FuseStubFS {
             int count = Math.max(0, disk.image.read(ByteBuffer.wrap(bytes), offset));
             buffer.put(0, bytes, 0, count);
             return count;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return -ErrorCodes.EIO();
         }
     }
@@ -140,7 +140,7 @@ public final class SlowDiskServer extends FuseStubFS {
         disk.transfer(offset, size);
         try {
             return disk.image.write(ByteBuffer.wrap(bytes), offset);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return -ErrorCodes.EIO();
         }
     }
@@ -157,7 +157,7 @@ public final class SlowDiskServer extends FuseStubFS {
         try {
             Thread.sleep(disk.flushMillis);
             return 0;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return -ErrorCodes.EINTR();
         }

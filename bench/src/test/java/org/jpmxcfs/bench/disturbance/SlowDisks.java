@@ -20,7 +20,7 @@ final class SlowDisks implements AutoCloseable {
 
     /** Remounts the disks, which must not be in use; they are numbered from 1. */
     SlowDisks(List<LoopDisk> disks) throws IOException {
-        Path mount = Files.createDirectory(disks.get(0).image().resolveSibling("slow-disks"));
+        Path mount = Files.createDirectory(disks.getFirst().image().resolveSibling("slow-disks"));
         List<String> command =
                 new ArrayList<>(
                         List.of(

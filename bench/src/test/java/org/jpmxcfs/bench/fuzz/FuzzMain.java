@@ -147,6 +147,6 @@ public final class FuzzMain implements Callable<Integer> {
     }
 
     private static String last(Pattern figure, String log) {
-        return figure.matcher(log).results().map(hit -> hit.group(1)).reduce("0", (a, b) -> b);
+        return figure.matcher(log).results().map(hit -> hit.group(1)).reduce("0", (_, b) -> b);
     }
 }

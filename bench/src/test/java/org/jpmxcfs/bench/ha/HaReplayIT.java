@@ -20,7 +20,7 @@ class HaReplayIT {
         try (Daemon daemon = Daemon.of(HaReplayIT.class)) {
             // given
             daemon.start();
-            recording.setUp(node -> daemon.mount());
+            recording.setUp(_ -> daemon.mount());
 
             // when
             for (RecordedCall call : recording.calls()) {

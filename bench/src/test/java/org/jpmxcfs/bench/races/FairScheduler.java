@@ -53,7 +53,7 @@ final class FairScheduler extends Scheduler {
             List<ThreadContext> runnable, Collection<ThreadContext> all) {
         threads = all;
         if (runnable.size() == 1) {
-            return runnable.get(0);
+            return runnable.getFirst();
         }
         for (ThreadContext context : runnable) {
             if (context.getThread().equals(Thread.currentThread())

@@ -105,7 +105,7 @@ class RacesIT {
     @Order(2)
     @Test
     void shouldFindALostWakeUp() throws Exception {
-        String result = search(scenariosOf(LostWakeUp.class).get(0));
+        String result = search(scenariosOf(LostWakeUp.class).getFirst());
 
         assertTrue(result.contains("fails: java.lang.AssertionError: not ended after"), result);
     }

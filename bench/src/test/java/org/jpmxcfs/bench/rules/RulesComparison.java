@@ -103,7 +103,7 @@ public final class RulesComparison implements Callable<Integer> {
                             Files.readAllLines(Path.of(journal + OWN_SUFFIX)))
                     .ifPresent(found ->
                             examplesByKind
-                                    .computeIfAbsent(found.kind(), kind -> new ArrayList<>())
+                                    .computeIfAbsent(found.kind(), _ -> new ArrayList<>())
                                     .add("entry " + found.index() + " of " + journal));
         }
         int differing = examplesByKind.values().stream().mapToInt(List::size).sum();
@@ -111,7 +111,8 @@ public final class RulesComparison implements Callable<Integer> {
                 "%s: %d of %s differ%n",
                 revision, differing, Plural.of(journals.size(), "journal"));
         examplesByKind.forEach((kind, examples) ->
-                System.out.printf("%6d  %s; such as %s%n", examples.size(), kind, examples.get(0)));
+                System.out.printf(
+                        "%6d  %s; such as %s%n", examples.size(), kind, examples.getFirst()));
         return examplesByKind.isEmpty();
     }
 
@@ -147,7 +148,7 @@ public final class RulesComparison implements Callable<Integer> {
         }
 
         private static String lastTree(List<String> trace) {
-            return words(trace.get(trace.size() - 1))[2];
+            return words(trace.getLast())[2];
         }
 
         private static String[] words(String line) {

@@ -57,7 +57,7 @@ public final class ThreeNodes {
     private static final InstantSource CLOCK = InstantSource.system();
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final EnrolmentService NO_JOINS =
-            (request, from) -> CompletableFuture.failedFuture(new IOException("no node may join"));
+            (_, _) -> CompletableFuture.failedFuture(new IOException("no node may join"));
 
     // A cluster of several processes must store its ID, its authority and the keys of its nodes.
     private final String clusterId = UUID.randomUUID().toString();
@@ -95,7 +95,8 @@ public final class ThreeNodes {
     private Node start(Member self, List<Member> members, Path dir) throws IOException {
         Files.createDirectories(dir);
         // 1. The journal, which is also Raft's log. A new boot ID reveals a power failure.
-        var settings = JournalConfig.of(dir.resolve("journal"), Files.readAllLines(BOOT_ID).get(0));
+        var settings =
+                JournalConfig.of(dir.resolve("journal"), Files.readAllLines(BOOT_ID).getFirst());
         var journal = opened(ChronicleJournal.open(settings, CLOCK));
         // 2. The mark says where the journal begins, and who the members were at that point.
         Path mark = dir.resolve("mark.json");
@@ -131,7 +132,7 @@ public final class ThreeNodes {
 
     private static void writeAndRead(List<Node> nodes) {
         // Any node accepts writes. A write returns once a majority has it, and this node shows it.
-        Node writer = nodes.get(0);
+        Node writer = nodes.getFirst();
         await("quorum", writer.sequencer()::isQuorate);
         if (writer.tree().find(FILE) == null) {
             writer.submit(new Mutation.Create(FILE));

@@ -61,7 +61,7 @@ class ForgedChainTest {
                 journal.append(entry(index, ALICE, "tiger"));
                 if (index % BLOCK_ENTRIES == 0) {
                     // A chain that is opened begins a new block.
-                    AuditChain.open(written, journal).advance(journal, index, nanos -> true);
+                    AuditChain.open(written, journal).advance(journal, index, _ -> true);
                 }
             }
         }
@@ -167,7 +167,7 @@ class ForgedChainTest {
     void shouldAcceptOtherHashesOfTheEntriesThatAStateHasReplaced() throws IOException {
         // given a node that had entries up to 6, and then got a tree as of entry 3
         List<ChainBlock> blocks = new ArrayList<>(original.blocks());
-        blocks.set(0, new ChainBlock(1, 6, blocks.get(0).secret(), new byte[32]));
+        blocks.set(0, new ChainBlock(1, 6, blocks.getFirst().secret(), new byte[32]));
         blocks.add(1, ChainBlock.ofReplacedState(1, 3, original.hashBefore(1)));
         store(blocks);
         entries.subList(0, 3).clear();
@@ -196,9 +196,9 @@ class ForgedChainTest {
     void shouldFindAGapAfterABlockOfOneEntry() throws IOException {
         // given
         EntryHash hashes = new EntryHash(false);
-        byte[] secret = original.blocks().get(0).secret();
-        byte[] digest = hashes.contentDigest(hashes.salt(secret, 1), entries.get(0));
-        byte[] hash = hashes.next(original.startHash(), entries.get(0), digest);
+        byte[] secret = original.blocks().getFirst().secret();
+        byte[] digest = hashes.contentDigest(hashes.salt(secret, 1), entries.getFirst());
+        byte[] hash = hashes.next(original.startHash(), entries.getFirst(), digest);
         file.write(0, List.of(new ChainBlock(1, 1, secret, hash)));
 
         // when, then
@@ -224,7 +224,7 @@ class ForgedChainTest {
 
             Files.delete(file.path);
             AuditChain salted = AuditChain.openWithSaltedTexts(directory, journal);
-            salted.advance(journal, COUNT, nanos -> true);
+            salted.advance(journal, COUNT, _ -> true);
             salted.removeContents(journal, new TreeSet<>(List.of(5L)));
         }
 
@@ -415,7 +415,7 @@ class ForgedChainTest {
             }
 
             // when
-            AuditChain.open(large, journal).advance(journal, 4097, nanos -> true);
+            AuditChain.open(large, journal).advance(journal, 4097, _ -> true);
         }
 
         // then
@@ -460,7 +460,7 @@ class ForgedChainTest {
     }
 
     private Result verify(ChainHead... known) throws IOException {
-        return verify(count -> {}, known);
+        return verify(_ -> {}, known);
     }
 
     private Result verify(LongConsumer progress, ChainHead... known) throws IOException {
@@ -479,12 +479,12 @@ class ForgedChainTest {
     private record Listed(List<Entry> entries, List<String> readers) implements EntrySource {
         @Override
         public long firstIndex() {
-            return entries.get(0).index();
+            return entries.getFirst().index();
         }
 
         @Override
         public long lastIndex() {
-            return entries.get(entries.size() - 1).index();
+            return entries.getLast().index();
         }
 
         @Override

@@ -34,7 +34,7 @@ class BadBlockTest {
             try (ChronicleJournal journal = open(directory)) {
                 Samples.append(journal, 500);
             }
-            Path segment = JournalDirectory.list(directory).get(0);
+            Path segment = JournalDirectory.list(directory).getFirst();
             long size = Files.size(segment);
             disk.rot(segment, size / 2 + 8_000);
             assertEquals(List.of(false), gapsIn(directory).stream().map(Gap::isOpenEnded).toList());
@@ -83,7 +83,8 @@ class BadBlockTest {
             try (ChronicleJournal journal = open(directory)) {
                 Samples.append(journal, 10);
             }
-            try (SegmentScan scan = SegmentScan.open(JournalDirectory.list(directory).get(0), 0)) {
+            try (SegmentScan scan =
+                    SegmentScan.open(JournalDirectory.list(directory).getFirst(), 0)) {
                 assertTrue(run("xfs_io -x -c shutdown disk"));
 
                 IOException failure = assertThrows(IOException.class, scan::next);
@@ -97,7 +98,7 @@ class BadBlockTest {
 
     private static List<Gap> gapsIn(Path directory) throws JournalException {
         return JournalFiles.in(directory, List.of())
-                .check(TestConfig.of(directory, "boot-2"), 0, index -> {})
+                .check(TestConfig.of(directory, "boot-2"), 0, _ -> {})
                 .gaps();
     }
 

@@ -38,7 +38,7 @@ class BatchTest {
         List<Entry> batch = entries(2, 200);
         try (ChronicleJournal journal = open()) {
             // given: the first append allocates space
-            journal.append(entries(1, 1).get(0));
+            journal.append(entries(1, 1).getFirst());
             long callCount = writeCallCount();
 
             // when
@@ -109,13 +109,12 @@ class BatchTest {
 
     private void writeBatchAfterOneEntry(int firstWord) throws IOException {
         try (ChronicleJournal journal = open()) {
-            journal.append(entries(1, 1).get(0));
+            journal.append(entries(1, 1).getFirst());
             journal.appendBatch(entries(2, 20), 0);
         }
-        Path segment = JournalDirectory.list(config.directory()).get(0);
+        Path segment = JournalDirectory.list(config.directory()).getFirst();
         long start =
-                SegmentScan.walk(segment, (offset, record) -> RecordCodec.index(record) < 2)
-                        .offset();
+                SegmentScan.walk(segment, (_, record) -> RecordCodec.index(record) < 2).offset();
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(start);
             file.writeInt(Integer.reverseBytes(firstWord));

@@ -41,7 +41,7 @@ class BlockLayoutTest {
         List<Block> blocks = new ArrayList<>();
 
         // when
-        BlockLayout.find(JournalDirectory.list(dir).get(0), blocks);
+        BlockLayout.find(JournalDirectory.list(dir).getFirst(), blocks);
 
         // then
         List<Long> starts = blocks.stream().map(Block::firstIndex).toList();
@@ -64,7 +64,7 @@ class BlockLayoutTest {
                     positions.add(reader.position());
                 }
             }
-            assertTrue(journal.compressNext(nanos -> true));
+            assertTrue(journal.compressNext(_ -> true));
 
             // when, then
             Random random = new Random(TestSeed.get());
@@ -75,7 +75,7 @@ class BlockLayoutTest {
                             journal.entry(index, null),
                             lookup.entry(index, positions.get(index - 1)));
                 }
-                assertEquals(7, lookup.entry(7, positions.get(0)).index());
+                assertEquals(7, lookup.entry(7, positions.getFirst()).index());
             }
         }
     }

@@ -34,7 +34,7 @@ class CompressionChoiceTest {
     void shouldMatchGzipOnAStatusWhoseGuestsAreShuffled() throws IOException {
         Random random = new Random(1);
 
-        double ratio = ratioToGzip(500, round -> shuffledStatus(random));
+        double ratio = ratioToGzip(500, _ -> shuffledStatus(random));
 
         assertTrue(ratio < 1.1, "" + ratio);
     }
@@ -62,9 +62,9 @@ class CompressionChoiceTest {
             }
             journal.endSegment();
             Samples.append(journal, 1);
-            journal.compressNext(nanos -> true);
+            journal.compressNext(_ -> true);
         }
-        Path segment = JournalDirectory.list(directory).get(0);
+        Path segment = JournalDirectory.list(directory).getFirst();
         ByteArrayOutputStream plain = new ByteArrayOutputStream();
         try (GZIPOutputStream gzip = new GZIPOutputStream(plain)) {
             gzip.write(Samples.bytesOf(segment));

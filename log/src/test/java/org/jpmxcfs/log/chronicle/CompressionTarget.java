@@ -60,12 +60,12 @@ public final class CompressionTarget implements FuzzTarget {
                         : List.of(new Block(0, 1));
         Files.write(plain, documents);
         Path target = Files.write(JournalDirectory.compressed(segment), new byte[0]);
-        CompressedSegment.write(plain, blocks, documents.length, target, same -> {}, nanos -> true);
+        CompressedSegment.write(plain, blocks, documents.length, target, _ -> {}, _ -> true);
     }
 
     /** Reads the segment to its end, and from an entry on. */
     private boolean hasRecord() throws IOException {
-        SegmentScan.walk(segment, (offset, record) -> true);
+        SegmentScan.walk(segment, (_, _) -> true);
         try (SegmentScan scan = SegmentScan.openBefore(segment, 2)) {
             return scan.next() != null;
         }

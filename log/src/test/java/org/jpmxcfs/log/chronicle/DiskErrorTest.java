@@ -66,7 +66,7 @@ class DiskErrorTest {
     void shouldReplaceASegmentThatLooksClosed() throws IOException {
         JournalConfig config = config("stopped");
         SegmentFile.close(
-                oldest(config), SegmentScan.walk(oldest(config), (at, any) -> true).offset());
+                oldest(config), SegmentScan.walk(oldest(config), (_, _) -> true).offset());
         FileIdentity failed = FileIdentity.of(oldest(config));
 
         try (ChronicleJournal journal = ChronicleJournal.open(config, clock)) {
@@ -160,7 +160,7 @@ class DiskErrorTest {
         JournalConfig config = config("killed");
         Path segment = oldest(config);
         FileIdentity failed = FileIdentity.of(segment);
-        long end = SegmentScan.walk(segment, (at, any) -> true).offset();
+        long end = SegmentScan.walk(segment, (_, _) -> true).offset();
         Path obstacle = obstruct(config, JournalDirectory.COPYING);
         try (ChronicleJournal journal = ChronicleJournal.resume(config, clock);
                 RandomAccessFile evicted = new RandomAccessFile(segment.toFile(), "rw")) {
@@ -221,7 +221,7 @@ class DiskErrorTest {
     }
 
     private static Path oldest(JournalConfig config) throws IOException {
-        return JournalDirectory.list(config.directory()).get(0);
+        return JournalDirectory.list(config.directory()).getFirst();
     }
 
     private JournalConfig config(String name) {

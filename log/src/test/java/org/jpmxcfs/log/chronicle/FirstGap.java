@@ -16,10 +16,10 @@ public final class FirstGap {
     public static List<Path> cut(JournalConfig config, InstantSource clock) throws IOException {
         Instant now = clock.instant();
         JournalFiles files = JournalFiles.in(config.directory(), List.of());
-        List<Gap> gaps = files.check(config, 0, index -> {}).gaps();
+        List<Gap> gaps = files.check(config, 0, _ -> {}).gaps();
         List<Path> kept = new ArrayList<>(files.setUnusableAside(now));
         if (!gaps.isEmpty()) {
-            kept.addAll(files.cut(gaps.get(0), now));
+            kept.addAll(files.cut(gaps.getFirst(), now));
         }
         return kept;
     }

@@ -41,7 +41,7 @@ final class GroupSyncRaces {
     /** As the journal appends, for one caller at a time. */
     private synchronized long append(GroupSync sync) throws IOException {
         long index = lastIndex + 1;
-        WRITER.append(record -> RECORD_BYTES, 1, Long.MAX_VALUE);
+        WRITER.append(_ -> RECORD_BYTES, 1, Long.MAX_VALUE);
         ends.put(index, WRITER.position());
         lastIndex = index;
         sync.appended(index, 1);
@@ -98,7 +98,7 @@ final class GroupSyncRaces {
     @Race(schedules = 40)
     void shouldEndTheDelayForAnUrgentEntry() throws Exception {
         GroupSync sync = start(0);
-        sync.setRule((synced, last) -> last < 3 ? SyncDelay.KERNEL : SyncDelay.NONE);
+        sync.setRule((_, last) -> last < 3 ? SyncDelay.KERNEL : SyncDelay.NONE);
 
         append(sync);
         append(sync);

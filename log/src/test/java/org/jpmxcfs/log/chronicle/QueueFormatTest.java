@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.ExcerptTailer;
@@ -50,7 +49,7 @@ class QueueFormatTest {
         try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
             entries = Samples.append(journal, ENTRY_COUNT);
         }
-        segment = JournalDirectory.list(config.directory()).get(0);
+        segment = JournalDirectory.list(config.directory()).getFirst();
     }
 
     @Test
@@ -129,10 +128,10 @@ class QueueFormatTest {
 
     private void assertRepairedWithoutLoss() throws IOException {
         JournalFiles files = JournalFiles.in(config.directory(), List.of());
-        List<Gap> gaps = files.check(config, 0, index -> {}).gaps();
+        List<Gap> gaps = files.check(config, 0, _ -> {}).gaps();
         assertEquals(List.of(false), gaps.stream().map(Gap::hasEntries).toList());
 
-        files.fill(gaps, List.of(), index -> entries.get(0), Instant.EPOCH);
+        files.fill(gaps, List.of(), _ -> entries.getFirst(), Instant.EPOCH);
 
         assertChronicleReadsAll();
         try (ChronicleJournal journal = ChronicleJournal.open(config, new ManualClock())) {
@@ -141,8 +140,7 @@ class QueueFormatTest {
     }
 
     private long offsetOfEntry(long index) throws IOException {
-        return SegmentScan.walk(segment, (offset, record) -> RecordCodec.index(record) < index)
-                .offset();
+        return SegmentScan.walk(segment, (_, record) -> RecordCodec.index(record) < index).offset();
     }
 
     private void overwrite(long offset, byte[] bytes) throws IOException {
@@ -154,7 +152,7 @@ class QueueFormatTest {
 
     private void assertChronicleReadsAll() throws IOException {
         List<Long> indexes = new ArrayList<>();
-        SegmentScan.walk(segment, (offset, record) -> indexes.add(RecordCodec.index(record)));
+        SegmentScan.walk(segment, (_, record) -> indexes.add(RecordCodec.index(record)));
         Path directory = Files.createTempDirectory(temp, "queue");
         Files.copy(segment, directory.resolve(segment.getFileName()));
         try (SingleChronicleQueue queue =
@@ -167,9 +165,8 @@ class QueueFormatTest {
             assertEquals(
                     indexes.size() - 1,
                     JournalDirectory.ROLL_CYCLE.toSequenceNumber(queue.lastIndex()));
-            Collections.reverse(indexes);
             assertEquals(
-                    indexes.stream().limit(BACKWARD_STEPS_MAX).toList(),
+                    indexes.reversed().stream().limit(BACKWARD_STEPS_MAX).toList(),
                     read(backward.direction(TailerDirection.BACKWARD).toEnd(), BACKWARD_STEPS_MAX));
         }
     }

@@ -71,7 +71,7 @@ class ResumeTest {
             // then
             List<Path> segments = JournalDirectory.list(journal.config().directory());
             assertEquals(2, segments.size());
-            assertTrue(SegmentScan.looksClosed(segments.get(0)));
+            assertTrue(SegmentScan.looksClosed(segments.getFirst()));
             assertEquals(entries, Samples.readAll(journal.reader(1)));
         }
     }
@@ -80,10 +80,9 @@ class ResumeTest {
     void shouldRemoveAnUnfinishedBatch() throws IOException {
         // given
         JournalConfig config = copy("boot-1");
-        Path segment = JournalDirectory.list(config.directory()).get(0);
+        Path segment = JournalDirectory.list(config.directory()).getFirst();
         long start =
-                SegmentScan.walk(segment, (offset, record) -> RecordCodec.index(record) < 5)
-                        .offset();
+                SegmentScan.walk(segment, (_, record) -> RecordCodec.index(record) < 5).offset();
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(start);
             file.writeInt(Integer.reverseBytes(PlainAppender.UNFINISHED));

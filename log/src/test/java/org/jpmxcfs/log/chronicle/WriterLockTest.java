@@ -78,7 +78,7 @@ class WriterLockTest {
         }
         Files.write(JournalDirectory.list(directory()).get(1), new byte[4096]);
         JournalFiles files = JournalFiles.in(directory(), List.of());
-        List<JournalInventory.Gap> gaps = files.check(config(), 0, index -> {}).gaps();
+        List<JournalInventory.Gap> gaps = files.check(config(), 0, _ -> {}).gaps();
         Files.createFile(temp.resolve(".in-use"));
         Instant now = clock.instant();
 
@@ -89,8 +89,8 @@ class WriterLockTest {
         try {
             assertRefusedWithoutAChange(this::open);
             assertRefusedWithoutAChange(() -> files.setUnusableAside(now));
-            assertRefusedWithoutAChange(() -> files.fill(gaps, List.of(), index -> null, now));
-            assertRefusedWithoutAChange(() -> files.cut(gaps.get(0), now));
+            assertRefusedWithoutAChange(() -> files.fill(gaps, List.of(), _ -> null, now));
+            assertRefusedWithoutAChange(() -> files.cut(gaps.getFirst(), now));
         } finally {
             daemon.destroyForcibly().waitFor();
         }

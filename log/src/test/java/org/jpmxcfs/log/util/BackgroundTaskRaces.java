@@ -22,7 +22,7 @@ final class BackgroundTaskRaces {
     private volatile boolean isStepping;
 
     private void create(BackgroundTask.Step step) {
-        task = new BackgroundTask("task", LONG_NANOS, step, (reason, e) -> {});
+        task = new BackgroundTask("task", LONG_NANOS, step, (_, _) -> {});
     }
 
     /** What a contended lock does, or any other wait of {@code java.util.concurrent}. */

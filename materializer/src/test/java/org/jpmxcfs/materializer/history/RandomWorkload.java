@@ -51,7 +51,7 @@ public final class RandomWorkload {
     }
 
     public static Tree emptyTree() {
-        return new TreeLoader().load(inode -> new byte[0], new LockTable(() -> 0), Long.MAX_VALUE);
+        return new TreeLoader().load(_ -> new byte[0], new LockTable(() -> 0), Long.MAX_VALUE);
     }
 
     private void act() {

@@ -50,7 +50,7 @@ class TimeLookupTest {
 
     @Test
     void shouldReadFewEntriesWhileTheClocksAgree() throws IOException {
-        write(entry -> random.nextInt(9_000));
+        write(_ -> random.nextInt(9_000));
         CountedEntries counted = new CountedEntries(entries());
         TimeLookup lookup = lookup(counted, 0);
         assertEquals(

@@ -122,7 +122,7 @@ class BridgePlannerTest {
     void shouldFindATearAtEachEntryOfABridgeAndNowhereElse() throws IOException {
         List<Entry> entries = RandomWorkload.entries(new Random(1), 400);
         List<Bridge> bridges = plan(entries, List.of(new EntryRange(100, 200))).orElseThrow();
-        Bridge bridge = bridges.get(0);
+        Bridge bridge = bridges.getFirst();
         List<Entry> whole = bridged(entries, bridges);
         List<Entry> unmarked = new ArrayList<>(whole); // as earlier releases have written it
         unmarked.replaceAll(entry ->
@@ -216,7 +216,7 @@ class BridgePlannerTest {
         story.journal.append(new Entry(range.last() + 1, 1, 1, 0, 0, new Mutation.TermOpened()));
         story.replace("replaced", "third");
 
-        Bridge bridge = plan(written(), List.of(range)).orElseThrow().get(0);
+        Bridge bridge = plan(written(), List.of(range)).orElseThrow().getFirst();
 
         assertEquals(
                 written().get((int) range.last() + 1).timeMillis(),
@@ -460,7 +460,7 @@ class BridgePlannerTest {
                 }
             }
             assertArrayEquals(TreeDigest.of(expected), TreeDigest.of(actual));
-            boolean isReplayed = bridges.get(bridges.size() - 1).lastIndex() > timeline.baseIndex();
+            boolean isReplayed = bridges.getLast().lastIndex() > timeline.baseIndex();
             assertEquals(
                     isReplayed ? Tree.UNKNOWN_CHECKSUM : expected.checksum(), actual.checksum());
         }

@@ -226,7 +226,7 @@ public final class RandomJournal {
             return;
         }
         parts.add(1, new Transfer.CommonVersion(5));
-        Transfer commit = parts.remove(parts.size() - 1);
+        Transfer commit = parts.removeLast();
 
         parts.subList(1, parts.size()).forEach(this::part); // without a beginning
         part(commit);

@@ -93,7 +93,7 @@ public record SampleJournal(boolean isNearlyFull, List<Entry> entries) {
             }
         }
         byte[] zeros = new byte[isNearlyFull ? LARGE_FILLER_BYTES : 0];
-        return loader.load(inode -> zeros, new LockTable(() -> 0), Long.MAX_VALUE);
+        return loader.load(_ -> zeros, new LockTable(() -> 0), Long.MAX_VALUE);
     }
 
     List<String> trace() {

@@ -53,7 +53,7 @@ class DatabaseRepairTest {
         SqliteConnections.change(file, open -> SqliteConnections.execute(open, FAILING));
         store = SqliteStore.open(file);
         second = create(RecordedDatabase.load(store), "second");
-        source = (target, index) -> Backups.copyWhole(sound, target);
+        source = (target, _) -> Backups.copyWhole(sound, target);
         store.repairWith(
                 new DatabaseRepair(
                         (target, index) -> {
@@ -73,7 +73,7 @@ class DatabaseRepairTest {
         // given
         DatabaseRepair.Source working = source;
         source =
-                (target, index) -> {
+                (target, _) -> {
                     throw new FileSystemException(target.toString(), null, "Input/output error");
                 };
 
@@ -96,7 +96,7 @@ class DatabaseRepairTest {
     @Test
     void shouldRebuildOnlyOnceIfTheNewFileHasTheSameFault() {
         // given
-        source = (target, index) -> Backups.copyWhole(file, target);
+        source = (target, _) -> Backups.copyWhole(file, target);
 
         for (int i = 0; i < 3; i++) {
             // when
@@ -112,7 +112,7 @@ class DatabaseRepairTest {
     @Test
     void shouldNotReplaceTheFileByAnEarlierState() throws IOException {
         // given
-        source = (target, index) -> Backups.copyWhole(empty, target);
+        source = (target, _) -> Backups.copyWhole(empty, target);
 
         // when
         assertThrows(StoreException.class, () -> store.flush(second));

@@ -17,7 +17,7 @@ class QueryWatchdogTest {
 
     @Test
     void shouldCountTheWorkOfADelivery() throws IOException {
-        try (QueryWatchdog watchdog = QueryWatchdog.start(LIMIT, reason -> {})) {
+        try (QueryWatchdog watchdog = QueryWatchdog.start(LIMIT, _ -> {})) {
             watchdog.deliver(() -> {
                 long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
                 while (watchdog.violation().isEmpty()) { // no pause, as only work counts
@@ -36,7 +36,7 @@ class QueryWatchdogTest {
         CompletableFuture<String> givenUp =
                 new CompletableFuture<String>().orTimeout(10, TimeUnit.MINUTES);
         try (QueryWatchdog counting = QueryWatchdog.start(LIMIT, givenUp::complete);
-                QueryWatchdog waiting = QueryWatchdog.start(LIMIT, reason -> {})) {
+                QueryWatchdog waiting = QueryWatchdog.start(LIMIT, _ -> {})) {
             waiting.deliver(() -> givenUp.join().isEmpty());
 
             assertEquals(Optional.of(givenUp.join()), counting.violation());

@@ -47,7 +47,7 @@ class WalIndexTest {
                         Optional.of(UUID.randomUUID()), 7, 0, SqliteStore.UNTOUCHED_VERSION);
         Path log = DatabaseFiles.beside(leftByAKillAt(next), "-wal");
         try (RowWriter writer =
-                new DatabaseOpening(database).prepare(state -> new RowWriter(database))) {
+                new DatabaseOpening(database).prepare(_ -> new RowWriter(database))) {
             Files.write(
                     DatabaseFiles.beside(database, "-wal"),
                     Arrays.copyOf(Files.readAllBytes(log), WalHeader.BYTES));
@@ -67,8 +67,7 @@ class WalIndexTest {
     private Path leftByAKillAt(DatabasePosition position) throws Exception {
         Path running = directory.resolve("running.db");
         Path killed = directory.resolve("killed.db");
-        try (RowWriter writer =
-                new DatabaseOpening(running).prepare(state -> new RowWriter(running))) {
+        try (RowWriter writer = new DatabaseOpening(running).prepare(_ -> new RowWriter(running))) {
             writer.commit(position);
             for (String ending : List.of("", "-wal", "-shm")) {
                 Files.copy(

@@ -98,7 +98,7 @@ class StoredCodesTest {
                 "NOT_FOUND EXISTS NOT_A_DIRECTORY IS_A_DIRECTORY NOT_EMPTY FORBIDDEN FILE_TOO_LARGE"
                         + " NO_SPACE NAME_TOO_LONG INVALID NO_QUORUM TIMED_OUT IO_ERROR BUSY";
         for (String name : List.of(refusals.split(" ", -1))) {
-            Entry entry = new Entry(++index, 1, 1, 1, 0, SAMPLES.get(0));
+            Entry entry = new Entry(++index, 1, 1, 1, 0, SAMPLES.getFirst());
             checksum.add(entry, Outcome.refused(Refusal.valueOf(name)));
         }
 

@@ -12,6 +12,6 @@ public final class Outboxes {
     public static LogOutbox withoutGaps(Sequencer sequencer) {
         LogMessage gap = new LogMessage(4, 1, "n1", "root@pam", "test", "never written");
         return new LogOutbox(
-                sequencer, new LogLosses(Path.of("/nonexistent/losses"), gap, message -> false));
+                sequencer, new LogLosses(Path.of("/nonexistent/losses"), gap, _ -> false));
     }
 }

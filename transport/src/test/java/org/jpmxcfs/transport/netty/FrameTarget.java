@@ -83,7 +83,7 @@ public final class FrameTarget implements FuzzTarget {
         if (frames.isEmpty()) {
             return false;
         }
-        Frame frame = frames.get(0);
+        Frame frame = frames.getFirst();
         if (!(frame instanceof Frame.Refused)) { // which has a byte that nobody reads
             assertArrayEquals(input, encode(frame));
         }
@@ -95,7 +95,7 @@ public final class FrameTarget implements FuzzTarget {
         }
         List<Frame> joined = received(pieces);
         assertEquals(1, joined.size());
-        assertArrayEquals(encode(frame), encode(joined.get(0)));
+        assertArrayEquals(encode(frame), encode(joined.getFirst()));
         return true;
     }
 

@@ -53,7 +53,7 @@ class SlowHandshakeTest {
             busy.connect(two);
             awaitQueued(busy);
             PeerConnection dialled =
-                    busy.fromLoop(() -> busy.links.paths().get(0).connections.get(0));
+                    busy.fromLoop(() -> busy.links.paths().getFirst().connections.getFirst());
 
             busy.connect(new Member[0]);
 

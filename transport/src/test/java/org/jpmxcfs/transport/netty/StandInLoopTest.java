@@ -132,7 +132,7 @@ class StandInLoopTest {
     private static final class Echo extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            var unused = context.writeAndFlush(bytes);
+            var _ = context.writeAndFlush(bytes);
         }
     }
 }

@@ -148,7 +148,7 @@ class ArchiveEqualityTest {
             node.editGuest();
             String password = node.usePassword();
             node.editGuest();
-            IntStream.range(0, 5).forEach(round -> node.runHa());
+            IntStream.range(0, 5).forEach(_ -> node.runHa());
             Redaction request = node.search(password, random.nextBoolean() ? "n1" : "n2");
             node.node().journal.endSegment();
             node.request(request);
@@ -182,7 +182,7 @@ class ArchiveEqualityTest {
                 password,
                 new JournalPeers(
                         index -> index,
-                        index -> {
+                        _ -> {
                             assertThrows(IOException.class, node::carryOutRedactions, "it waits");
                             return true;
                         }));
@@ -197,7 +197,7 @@ class ArchiveEqualityTest {
         AuditChain chain = AuditChain.open(node.data().journal(), stored.journal);
         AtomicBoolean isRepaired = new AtomicBoolean();
         LongPredicate pace =
-                nanos -> {
+                _ -> {
                     if (!isRepaired.getAndSet(true)) {
                         assertDoesNotThrow(
                                 () -> damageAndRepair(node, password, JournalPeers.NONE));

@@ -119,9 +119,7 @@ class ArchivedHistoryTest {
         assertTrue(history().contains("storage"), history());
         List<JournalStat.SegmentStat> segments = archive.state().orElseThrow().records().segments();
 
-        assertTrue(
-                archive.trimming()
-                        .dropBefore(segments.get(segments.size() - 1).firstIndex(), () -> false));
+        assertTrue(archive.trimming().dropBefore(segments.getLast().firstIndex(), () -> false));
 
         assertFalse(history().contains("storage"), history());
         assertTrue(history().contains("deleted up to"), history());
@@ -232,7 +230,7 @@ class ArchivedHistoryTest {
         cluster.node()
                 .archive
                 .editing()
-                .edit((records, chain) -> records.rewrite(0, this::withOtherText, nanos -> true));
+                .edit((records, _) -> records.rewrite(0, this::withOtherText, _ -> true));
 
         CommandRun altered = run("audit", "verify");
         assertEquals(1, altered.status());
@@ -287,7 +285,7 @@ class ArchivedHistoryTest {
         cluster.node().archiveAll();
 
         assertTrue(
-                runs.get(0)
+                runs.getFirst()
                         .err()
                         .matches("(?s).*archive of the history is damaged.*journal repair.*"),
                 runs::toString);
@@ -328,7 +326,7 @@ class ArchivedHistoryTest {
         archiveAndDropJournal();
         String whole = history();
         Archive archive = cluster.node().archive;
-        Path file = archive.state().orElseThrow().records().segments().get(0).file();
+        Path file = archive.state().orElseThrow().records().segments().getFirst().file();
         byte[] backup = Files.readAllBytes(file);
         overwriteEnd(file);
         archive.protection().check(Instant.now().plus(Duration.ofDays(6)), () -> false);
@@ -350,7 +348,7 @@ class ArchivedHistoryTest {
         cluster.restart(() -> {});
         archiveAndDropJournal();
         Archive archive = cluster.node().archive;
-        Path file = archive.state().orElseThrow().records().segments().get(0).file();
+        Path file = archive.state().orElseThrow().records().segments().getFirst().file();
         byte[] backup = Files.readAllBytes(file);
         cluster.redactPassword();
         overwriteEnd(file);
@@ -396,7 +394,7 @@ class ArchivedHistoryTest {
         try (OpenPast past = OpenPast.of(cluster.data())) {
             OpenArchive archive = past.stored().archive().orElseThrow();
             List<JournalStat.SegmentStat> segments = archive.records().stat().segments();
-            long first = segments.get(segments.size() - 1).firstIndex();
+            long first = segments.getLast().firstIndex();
             WholeTree place = archive.entries().placeOfTree(trees, first).orElseThrow();
             try (PastState then = past.at(place.index(), ProgressListener.NONE)) {
                 place.write(then.tree(), then.tree().entries());
@@ -407,7 +405,7 @@ class ArchivedHistoryTest {
     private boolean treesHold(String text) throws IOException {
         List<WholeTree> trees = WholeTree.listIn(cluster.data().archive().trees());
         assertEquals(1, trees.size());
-        Tree tree = trees.get(0).load();
+        Tree tree = trees.getFirst().load();
         byte[] content = tree.content(Location.of("token.txt")).toBytes();
         return new String(content, StandardCharsets.US_ASCII).contains(text);
     }

@@ -117,7 +117,7 @@ class AuditVerifyTest {
 
         // then
         assertEquals(400, hashes.all().size());
-        assertEquals(TimeUnit.DAYS.toMillis(1), hashes.all().get(0).timeMillis());
+        assertEquals(TimeUnit.DAYS.toMillis(1), hashes.all().getFirst().timeMillis());
     }
 
     /** Root can end a history in both ways, and a check finds nothing missing then. */
@@ -150,7 +150,7 @@ class AuditVerifyTest {
         try (StoredNode node = StoredNode.open(dir)) {
             node.journal.saveBallot(new Ballot(1, 0x56565656)); // VVVV in either byte order
             List<SegmentStat> segments = node.journal.stat().segments();
-            segment = segments.get(segments.size() - 1).file();
+            segment = segments.getLast().file();
         }
         assertEquals(0, verify().status());
 

@@ -399,7 +399,7 @@ final class BusyCluster implements AutoCloseable {
         if (passwords.isEmpty()) {
             return "";
         }
-        String password = passwords.remove(0);
+        String password = passwords.removeFirst();
         requestRedaction(password);
         carryOutRedactions();
         return password;
@@ -485,7 +485,7 @@ final class BusyCluster implements AutoCloseable {
     }
 
     private SharedFiles files() {
-        return new SequencedFiles(this::tree, (mutation, by) -> append(1, VIM, mutation));
+        return new SequencedFiles(this::tree, (mutation, _) -> append(1, VIM, mutation));
     }
 
     @Override

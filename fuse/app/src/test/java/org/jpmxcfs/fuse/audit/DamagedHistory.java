@@ -200,7 +200,7 @@ final class DamagedHistory {
         }
         SegmentStat segment;
         try (StoredHistory stored = StoredHistory.open(data)) {
-            segment = stored.journal().stat().segments().get(0);
+            segment = stored.journal().stat().segments().getFirst();
         }
         Path intact =
                 Files.copy(

@@ -20,7 +20,7 @@ class BackupKeyTest {
     @Test
     void shouldWriteNoBackupWithoutAKeyOrWithAKeyThatItWouldIgnore() throws IOException {
         // given
-        StoppedNode.open(new DataDirectory(Files.createDirectory(dir.resolve("data"))), line -> {})
+        StoppedNode.open(new DataDirectory(Files.createDirectory(dir.resolve("data"))), _ -> {})
                 .close();
         String empty = "--passphrase-file=" + Files.writeString(dir.resolve("empty"), "\n");
         String given = "--passphrase-file=" + Files.writeString(dir.resolve("given"), "tiger\n");

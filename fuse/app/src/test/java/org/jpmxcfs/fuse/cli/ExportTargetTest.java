@@ -75,8 +75,8 @@ class ExportTargetTest {
 
         // then
         assertEquals(1, kept().size());
-        assertArrayEquals(only, Files.readAllBytes(kept().get(0)));
-        assertTrue(first.err().contains("db import " + kept().get(0)), first::toString);
+        assertArrayEquals(only, Files.readAllBytes(kept().getFirst()));
+        assertTrue(first.err().contains("db import " + kept().getFirst()), first::toString);
         assertFalse(second.err().contains("is kept"), second::toString);
     }
 
@@ -140,7 +140,7 @@ class ExportTargetTest {
 
         // then
         assertEquals(1, kept().size());
-        assertArrayEquals(withGuest, Files.readAllBytes(kept().get(0)));
+        assertArrayEquals(withGuest, Files.readAllBytes(kept().getFirst()));
     }
 
     @Test

@@ -115,17 +115,17 @@ class GapPropertyTest {
         random = new Random(seed);
         try (InterruptedNode stepped = new InterruptedNode(directory)) {
             node = stepped;
-            node.save(IDS.get(0));
+            node.save(IDS.getFirst());
             Instant longBefore = node.now();
             node.idle(2 * 86_400);
-            node.save(IDS.get(0));
+            node.save(IDS.getFirst());
             actOn(0, 0);
             actOn(wrongNode, errorSeconds);
             actOn(0, 0);
-            node.save(IDS.get(0));
+            node.save(IDS.getFirst());
             judge(new Question("now", node.servedAt(node.now()), false));
             node.idle(3_600);
-            node.save(IDS.get(0));
+            node.save(IDS.getFirst());
 
             for (Instant time : times) {
                 judgeQuery(new Question(time.toString(), node.servedAt(time), true));
@@ -154,7 +154,7 @@ class GapPropertyTest {
 
     /** An archive would serve what damage has cost, so a node that gets damaged has none. */
     private void live(boolean isDamaged) throws IOException {
-        recordedMemories.add(node.save(IDS.get(0)));
+        recordedMemories.add(node.save(IDS.getFirst()));
         for (int round = 0; round < 6; round++) {
             node.endSegment();
             for (int left = random.nextInt(2, 6); left > 0; left--) {
@@ -222,7 +222,7 @@ class GapPropertyTest {
         } else {
             assertEquals(
                     served.get().text(),
-                    rowsOf(run).get(0).path("text").asString(),
+                    rowsOf(run).getFirst().path("text").asString(),
                     question::toString);
         }
     }

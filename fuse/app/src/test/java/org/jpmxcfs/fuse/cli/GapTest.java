@@ -158,7 +158,7 @@ class GapTest {
         assertEquals(List.of(), warningsAt(missed, TestStatus.of(Mode.OBSERVER, true, "")));
         NodeStatus paused = TestStatus.of(Mode.OBSERVER, true, "recording is paused");
         assertEquals(List.of(), warningsAt(recorded, paused));
-        String warning = warningsAt(missed, paused).get(0);
+        String warning = warningsAt(missed, paused).getFirst();
         assertTrue(warning.matches(".*not recorded since .*: recording is paused.*"), warning);
         assertEquals(1, warningsAt(missed, TestStatus.of(Mode.COROSYNC, false, "")).size());
         assertEquals(1, warningsAt(missed, TestStatus.of(Mode.RAFT, false, "")).size());

@@ -431,14 +431,14 @@ class LogCommandTest {
             assertTrue(watch.hasNews());
             assertEquals(
                     "0 lines may be missing here: the history has a gap",
-                    linesAfter(seen, watch).get(0));
+                    linesAfter(seen, watch).getFirst());
             assertFalse(watch.hasNews());
         }
     }
 
     private List<String> linesAfter(long index, LogWatch watch) throws IOException {
         List<LogLine> lines = new ArrayList<>();
-        LogFilter all = new LogFilter(Optional.empty(), Optional.empty(), line -> true, true);
+        LogFilter all = new LogFilter(Optional.empty(), Optional.empty(), _ -> true, true);
         try (LogSearch search =
                 new LogSearch(node.data(), all.after(index), ProgressListener.NONE)) {
             search.forEach(false, lines::addAll);

@@ -28,9 +28,9 @@ class WireFormatTest {
         byte[] line = Names.toBytes(request.replace('\'', '"'));
 
         Handlers handlers = new Handlers();
-        handlers.answer(Request.Run.class, run -> fail());
-        handlers.answer(Request.Connect.class, connect -> fail());
-        handlers.answer(TabRequests.ListFindings.class, list -> fail());
+        handlers.answer(Request.Run.class, _ -> fail());
+        handlers.answer(Request.Connect.class, _ -> fail());
+        handlers.answer(TabRequests.ListFindings.class, _ -> fail());
 
         String reply = Names.ofBytes(handlers.reply(line));
 

@@ -163,7 +163,7 @@ class DamagedDirectoryTest {
         try (StoredNode node = StoredNode.open(dir)) {
             node.write(OPTIONS, "fr");
             if (isCompressed) {
-                assertTrue(node.journal.compressNext(workedNanos -> true));
+                assertTrue(node.journal.compressNext(_ -> true));
             }
         }
 

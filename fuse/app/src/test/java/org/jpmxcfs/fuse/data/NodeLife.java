@@ -62,7 +62,7 @@ final class NodeLife {
             DataDirectory founder =
                     new DataDirectory(Files.createDirectories(directory.resolve("founder")));
             NewCluster.ofStoppedNode(
-                    founder, member(1), List.of(), Optional.empty(), false, "home", notice -> {});
+                    founder, member(1), List.of(), Optional.empty(), false, "home", _ -> {});
             return new Origins(
                     directory.resolve("pmxcfs/config.db"), ClusterFiles.in(founder).load());
         }
@@ -144,7 +144,7 @@ final class NodeLife {
             DataDirectory pmxcfs = new DataDirectory(directory.resolve("pmxcfs"));
             if (Files.notExists(pmxcfs.path())) {
                 DirectoryCopy.EXACT.copy(data.path(), pmxcfs.path());
-                OpenStorage.of(pmxcfs, clock, notice -> {}).close();
+                OpenStorage.of(pmxcfs, clock, _ -> {}).close();
             }
             LiveDatabase.copyTree(pmxcfs.database(), target.database());
         }
@@ -184,7 +184,7 @@ final class NodeLife {
                             file -> MarkFile.found(file, new SnapshotMetadata(0, 0, members)),
                             Optional.empty());
         }
-        node = OpenStorage.of(data, clock, notice -> {});
+        node = OpenStorage.of(data, clock, _ -> {});
         trees.add(TreeImage.of(node.tree()));
         submit(new Mutation.MakeDirectory(Location.of(name)));
     }
@@ -270,7 +270,7 @@ final class NodeLife {
 
     private void compress() throws IOException {
         int count = 0;
-        while (node.journal().compressNext(workedNanos -> true)) {
+        while (node.journal().compressNext(_ -> true)) {
             count++;
         }
         steps.add("compress " + count);
@@ -341,7 +341,7 @@ final class NodeLife {
             returnToFrozen();
         } else if (choice == 2 && isLagging) {
             steps.add("kill between commit and checkpoint");
-            node.materializer().onFlush(nanos -> freeze());
+            node.materializer().onFlush(_ -> freeze());
             returnToFrozen();
             uncheckpointedIndex = lastIndex();
             return lastIndex();

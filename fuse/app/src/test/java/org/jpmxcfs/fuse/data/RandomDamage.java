@@ -138,7 +138,7 @@ final class RandomDamage {
             case 7 -> {
                 removeAll(Target.DATABASE);
                 List<String> segments = Target.SEGMENT.in(directory);
-                spoil(Action.REMOVE, Target.SEGMENT, segments.get(segments.size() - 1));
+                spoil(Action.REMOVE, Target.SEGMENT, segments.getLast());
             }
             default -> {
                 int count = random.nextInt(1, 4);
@@ -248,7 +248,7 @@ final class RandomDamage {
 
     /** Copies the directory over its oldest backup, which then takes its place. */
     private void refresh() throws IOException {
-        NodeLife.Backup backup = life.backups().get(0);
+        NodeLife.Backup backup = life.backups().getFirst();
         Path refreshed =
                 DirectoryCopy.CP.copy(backup.path(), directory.resolveSibling("refreshed"));
         DirectoryCopy.CP.copy(directory, refreshed);

@@ -143,7 +143,7 @@ final class RecoveryAttempt {
 
     /** Lets a member record so many further changes that a bridge has room before its outline. */
     void recordMoreChanges() throws IOException {
-        try (OpenStorage node = OpenStorage.of(data, InstantSource.system(), notice -> {})) {
+        try (OpenStorage node = OpenStorage.of(data, InstantSource.system(), _ -> {})) {
             node.catchUp();
             for (int i = 0; i < 200; i++) {
                 Mutation change = new Mutation.SetMtime(Location.of("own"), i + 1);
@@ -240,7 +240,7 @@ final class RecoveryAttempt {
             Optional<byte[]> content = files.at(path, index).flatMap(PathVersion::content);
             contents.compute(
                     path,
-                    (same, noted) ->
+                    (_, _) ->
                             content.map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
                                     .orElse(null));
         }

@@ -192,7 +192,7 @@ final class RecoveryCase {
             expect(RecoveryProperty.LAGGING_DATABASE_LOSES_NOTHING, isNewest(first));
         }
         if (damage.isOnly(Action.OVERLAY, Target.DIRECTORY) && life.role() != Role.MEMBER) {
-            judgeBackup(damage.harms().get(0).source().orElseThrow(), first);
+            judgeBackup(damage.harms().getFirst().source().orElseThrow(), first);
         }
         if (damage.isOnly(Action.REFRESH, Target.DIRECTORY)) {
             Map<Long, TreeImage> past = node.pastTrees(layout.samples());
@@ -229,7 +229,7 @@ final class RecoveryCase {
 
     /** A start waits for the administrator only where it would give up acknowledged changes. */
     private void judgeOneDamagedFile(Start start, HistoryLayout layout) throws IOException {
-        RandomDamage.Harm harm = damage.harms().get(0);
+        RandomDamage.Harm harm = damage.harms().getFirst();
         boolean isSegment = harm.target() == Target.SEGMENT;
         boolean isMember = life.role() == Role.MEMBER;
         if (start.isRefused()) {
@@ -274,7 +274,7 @@ final class RecoveryCase {
     private void judgeMembership() throws IOException {
         Start start = attempt("started").start();
         if (start.isRefused()) {
-            String path = damage.harms().get(0).path();
+            String path = damage.harms().getFirst().path();
             expect(RecoveryProperty.REFUSAL_NAMES_THE_FILE, start.text().contains(path));
         }
     }
@@ -501,7 +501,7 @@ final class RecoveryCase {
         } else {
             node.whileRunning(
                     UNLIMITED,
-                    (open, archive, retention) -> {
+                    (_, _, retention) -> {
                         damage.spoilSegment(segment);
                         repairLive(retention);
                     });
@@ -510,17 +510,14 @@ final class RecoveryCase {
         for (int left = random.nextInt(1, 5); left > 0; left--) {
             judgeAnswers(node.answers());
             switch (random.nextInt(7)) {
-                case 0 ->
-                        node.whileRunning(
-                                UNLIMITED, (open, archive, retention) -> repairLive(retention));
+                case 0 -> node.whileRunning(UNLIMITED, (_, _, retention) -> repairLive(retention));
                 case 1 -> node.run("journal", "repair", "--yes");
                 case 2 -> node.start();
                 case 3 -> {
                     hasDeleted = true;
                     node.whileRunning(
                             Duration.ofMinutes(random.nextInt(1, 12)),
-                            (open, archive, retention) ->
-                                    transcript.add("retention: " + retention.drop()));
+                            (_, _, retention) -> transcript.add("retention: " + retention.drop()));
                 }
                 default -> putBack(intact, segment);
             }
@@ -537,7 +534,7 @@ final class RecoveryCase {
         boolean isArchived = random.nextBoolean();
         node.whileRunning(
                 UNLIMITED,
-                (open, archive, retention) -> {
+                (_, archive, _) -> {
                     while (isArchived && archive.advance(() -> false)) {
                         transcript.add("archived up to " + archive.lastIndex());
                     }
@@ -632,7 +629,7 @@ final class RecoveryCase {
         List<DiskFailure.Call> calls = new ArrayList<>();
         node.whileRunning(
                 UNLIMITED,
-                (open, archive, retention) -> {
+                (_, _, retention) -> {
                     damage.spoilSegment(segment);
                     DirectoryCopy.EXACT.copy(damaged.resolve(segment), spoiled);
                     data.markDamage();
@@ -650,7 +647,7 @@ final class RecoveryCase {
         DirectoryCopy.EXACT.copy(intact, damaged);
         node.whileRunning(
                 UNLIMITED,
-                (open, archive, retention) -> {
+                (_, _, retention) -> {
                     putBack(spoiled, segment);
                     data.markDamage();
                     failure
@@ -708,7 +705,7 @@ final class RecoveryCase {
     /** An early backup stands for a member that lags, and the end of the life for its leader. */
     private void repairDuringSnapshot() throws IOException {
         life.live(origins, random.nextInt(8, 16));
-        NodeLife.Backup lagging = life.backups().get(0);
+        NodeLife.Backup lagging = life.backups().getFirst();
         if (lagging.lastIndex() == life.lastIndex()) {
             return;
         }
@@ -721,7 +718,7 @@ final class RecoveryCase {
         String segment = anyEndedSegment();
         node.whileRunning(
                 UNLIMITED,
-                (open, archive, retention) -> {
+                (open, archive, _) -> {
                     Deque<Story> steps = stepsOfSnapshot(open, archive);
                     damage.spoilSegment(segment);
                     run(steps, random.nextBoolean() ? 0 : random.nextInt(steps.size() + 1));
@@ -757,9 +754,7 @@ final class RecoveryCase {
     private Deque<Story> stepsOfSnapshot(OpenStorage member, Archive archive) throws IOException {
         Path snapshot = damaged.resolve("snapshot");
         new RecoveryAttempt(life.data().path(), life, transcript::add)
-                .whileRunning(
-                        UNLIMITED,
-                        (leader, itsArchive, retention) -> leader.materializer().copyTo(snapshot));
+                .whileRunning(UNLIMITED, (leader, _, _) -> leader.materializer().copyTo(snapshot));
         MarkFile marks = member.marks().orElseThrow();
         member.materializer().beforeInstall(archive.filling()::catchUp);
         return new ArrayDeque<>(

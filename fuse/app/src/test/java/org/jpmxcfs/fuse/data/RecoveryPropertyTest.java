@@ -176,7 +176,7 @@ class RecoveryPropertyTest {
             for (Map.Entry<RecoveryProperty, Boolean> result : story.apply(one).entrySet()) {
                 judgedCounts.merge(result.getKey(), 1, Integer::sum);
                 if (!result.getValue()) {
-                    failures.computeIfAbsent(result.getKey(), property -> new ArrayList<>())
+                    failures.computeIfAbsent(result.getKey(), _ -> new ArrayList<>())
                             .add(new Failure(seed, one.transcript()));
                 }
             }

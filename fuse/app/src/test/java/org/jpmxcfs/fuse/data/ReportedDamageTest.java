@@ -100,7 +100,7 @@ class ReportedDamageTest {
     @Test
     void shouldWarnWhenTheBaseWasDeletedWithOldSegments() throws IOException {
         Files.delete(data.base());
-        Files.delete(segments.get(0));
+        Files.delete(segments.getFirst());
 
         StoredNode.open(directory).close();
 
@@ -112,7 +112,7 @@ class ReportedDamageTest {
         try (StoredNode node = StoredNode.open(directory)) {
             node.archiveAll();
             node.archive.protection().storeTrees(() -> false);
-            Path tree = WholeTree.listIn(data.archive().trees()).get(0).file();
+            Path tree = WholeTree.listIn(data.archive().trees()).getFirst().file();
             Files.delete(tree);
             Files.createDirectory(tree); // root could read a file without permissions
 
@@ -168,7 +168,7 @@ class ReportedDamageTest {
         AtomicReference<Instant> now =
                 new AtomicReference<>(Instant.now().plus(Duration.ofDays(2)));
         History limits = new History(Duration.ofDays(1), 1 << 30);
-        try (OpenStorage node = OpenStorage.of(copied, now::get, notice -> {});
+        try (OpenStorage node = OpenStorage.of(copied, now::get, _ -> {});
                 Archive archive =
                         StoredNode.archiveOf(copied, node.journal(), node.materializer());
                 Retention retention = node.retention(limits, archive, now::get, node.peers())) {

@@ -47,7 +47,7 @@ class StoredModesTest {
             node.materializer.flush();
             node.dropJournalUpTo(10);
             node.archive.protection().storeTrees(() -> false);
-            assertTrue(node.journal.compressNext(bytes -> true));
+            assertTrue(node.journal.compressNext(_ -> true));
 
             // then
             assertFalse(WholeTree.listIn(data.archive().trees()).isEmpty());

@@ -40,7 +40,7 @@ class WebUiTest {
 
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
-        node = StoppedNode.open(new DataDirectory(directory), line -> {});
+        node = StoppedNode.open(new DataDirectory(directory), _ -> {});
     }
 
     @AfterEach

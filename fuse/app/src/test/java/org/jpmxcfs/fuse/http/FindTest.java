@@ -99,13 +99,13 @@ class FindTest {
         JsonNode tree = client.json("/tree?path=" + ServedNode.encoded(typed));
 
         assertEquals(path, tree.at("/node/path").asString());
-        assertEquals(path, paths(find(client, typed, 10)).get(0));
+        assertEquals(path, paths(find(client, typed, 10)).getFirst());
     }
 
     @Test
     void shouldFindAPartOfAPathOnAllNodes() throws Exception {
         assertEquals(List.of(OTHER + "101.conf"), paths(find(client, "qemu-server/101.conf", 10)));
-        assertEquals("user.cfg", paths(find(client, "/etc/pve/use", 10)).get(0));
+        assertEquals("user.cfg", paths(find(client, "/etc/pve/use", 10)).getFirst());
     }
 
     @ParameterizedTest

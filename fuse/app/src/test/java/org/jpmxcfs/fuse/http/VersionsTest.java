@@ -30,7 +30,7 @@ class VersionsTest {
     @BeforeEach
     void startFromADatabase(@TempDir Path earlier, @TempDir Path directory) throws Exception {
         try (ServedNode source = new ServedNode(earlier)) {
-            for (String path : List.of(GUEST, "priv/shadow.cfg", SDN.get(0))) {
+            for (String path : List.of(GUEST, "priv/shadow.cfg", SDN.getFirst())) {
                 source.files().makeDirectoriesAbove(path);
             }
             source.files().replace(GUEST, bytes("name: old-dns\nmemory: 512\n"));
@@ -139,8 +139,8 @@ class VersionsTest {
 
     @Test
     void shouldCompareADirectoryWithItsEarlierVersionAndNotWithHalfASave() throws Exception {
-        long earlier = write(SDN.get(0), "# one\n");
-        write(SDN.get(0), "# two\n");
+        long earlier = write(SDN.getFirst(), "# one\n");
+        write(SDN.getFirst(), "# two\n");
 
         JsonNode previous = client.json("/version?path=sdn").get("previous");
 
@@ -215,7 +215,7 @@ class VersionsTest {
     @Test
     void shouldRestoreNoPathWithAnEmptyName() throws Exception {
         String body = "{\"path\":\"%s\",\"at\":\"" + lastIndex() + "\"}";
-        write(SDN.get(0), "# kept\n");
+        write(SDN.getFirst(), "# kept\n");
 
         for (String path : List.of("/", "sdn/", "/sdn", "/etc/pve/", "sdn//zones.cfg")) {
             assertEquals(
@@ -223,7 +223,7 @@ class VersionsTest {
                     client.send("POST", "/api/v1/restore", body.formatted(path)).statusCode(),
                     path);
         }
-        assertEquals("# kept\n", client.get("/api/v1/file?path=" + SDN.get(0)).body());
+        assertEquals("# kept\n", client.get("/api/v1/file?path=" + SDN.getFirst()).body());
         assertEquals(200, client.send("POST", "/api/v1/restore", body.formatted("")).statusCode());
     }
 

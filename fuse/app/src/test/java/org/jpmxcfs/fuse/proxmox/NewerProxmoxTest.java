@@ -109,7 +109,7 @@ class NewerProxmoxTest {
     // --- a history that has had the novelties from its start -------------------------------------
 
     private void compare(List<Step> steps, Replay plain, Replay newer) throws IOException {
-        Set<String> lasting = new TreeSet<>(steps.get(0).tree().keySet());
+        Set<String> lasting = new TreeSet<>(steps.getFirst().tree().keySet());
         steps.forEach(step -> lasting.retainAll(step.tree().keySet()));
         UnaryOperator<Map<String, String>> added = tree -> withAll(tree, lasting);
         StringBuilder leases = new StringBuilder();
@@ -350,7 +350,7 @@ class NewerProxmoxTest {
         Replay() throws IOException {}
 
         Map<String, String> tree() {
-            return trees.isEmpty() ? Map.of() : trees.get(trees.size() - 1);
+            return trees.isEmpty() ? Map.of() : trees.getLast();
         }
 
         /** Makes one change, and returns its position. */
@@ -437,12 +437,7 @@ class NewerProxmoxTest {
             try (OpenPast past = OpenPast.of(node.data())) {
                 DirectoryMerge merge =
                         new DirectoryMerge(
-                                root,
-                                List.of(),
-                                node.files(),
-                                StateFiles.in(past),
-                                false,
-                                note -> {});
+                                root, List.of(), node.files(), StateFiles.in(past), false, _ -> {});
                 return after(merge.toWrite().plan(node.files(), true));
             }
         }
@@ -473,7 +468,7 @@ class NewerProxmoxTest {
                 if (action.refusal().isEmpty()) {
                     result.compute(
                             action.path(),
-                            (path, old) -> action.wanted().map(Names::ofBytes).orElse(null));
+                            (_, _) -> action.wanted().map(Names::ofBytes).orElse(null));
                 }
             }
             return result;

@@ -46,7 +46,7 @@ final class RecordedHistory {
             tree.keySet().removeIf(path -> path.matches("priv/.*|.*\\.(key|pem)"));
             if (!tree.equals(before)) {
                 if (event.path("by").equals(last)) {
-                    steps.remove(steps.size() - 1);
+                    steps.removeLast();
                 }
                 last = event.path("by");
                 steps.add(new Step(last.path(5).asString(), new TreeMap<>(tree)));

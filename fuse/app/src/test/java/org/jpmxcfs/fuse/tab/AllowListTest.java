@@ -211,7 +211,7 @@ class AllowListTest {
     void shouldNameATaskOnlyIfProxmoxListsItAndItsGuest(
             String name, String privileges, boolean isNamed) throws IOException {
         assertEquals(
-                Optional.of("qmconfig 101").filter(title -> isNamed),
+                Optional.of("qmconfig 101").filter(_ -> isNamed),
                 allowed(user(name, privileges))
                         .task(change("both").head())
                         .map(task -> task.type() + " " + task.id()));
@@ -248,7 +248,7 @@ class AllowListTest {
     @Test
     void shouldHideWhoAppliedAPendingValue() throws IOException {
         TabBlame blame =
-                TabBlame.of("node1", view, view.guests().withId(100).get(0), allowed(OWNER));
+                TabBlame.of("node1", view, view.guests().withId(100).getFirst(), allowed(OWNER));
 
         assertEquals(
                 List.of(AllowList.ANOTHER_USER),

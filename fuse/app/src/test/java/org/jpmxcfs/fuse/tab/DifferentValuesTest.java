@@ -157,7 +157,7 @@ final class DifferentValuesTest {
             String start = filler();
             List<SettingChange> changes =
                     IntStream.range(0, 2)
-                            .mapToObj(i -> start + " -spice password=s" + random.nextLong())
+                            .mapToObj(_ -> start + " -spice password=s" + random.nextLong())
                             .map(value -> change(VM, "args", start, value))
                             .map(change -> Disclosure.WITHOUT_SECRETS.of(ObjectKind.VM, change))
                             .toList();

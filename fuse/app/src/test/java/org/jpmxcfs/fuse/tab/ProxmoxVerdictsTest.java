@@ -81,7 +81,7 @@ class ProxmoxVerdictsTest {
         List<String> lines = Files.readAllLines(RECORDING);
         assertEquals(11, lines.size());
         history = TabStory.in(directory);
-        files = json.readValue(lines.get(0), Datacenter.class).files();
+        files = json.readValue(lines.getFirst(), Datacenter.class).files();
         for (Map.Entry<String, String> file : files.entrySet()) {
             history.save(AUTHOR, file.getKey(), file.getValue());
         }
@@ -89,7 +89,7 @@ class ProxmoxVerdictsTest {
         for (String line : lines.subList(1, lines.size())) {
             verdicts.add(json.readValue(line, Verdict.class));
         }
-        author = verdicts.get(0);
+        author = verdicts.getFirst();
         assertEquals(AUTHOR, author.user().name());
     }
 

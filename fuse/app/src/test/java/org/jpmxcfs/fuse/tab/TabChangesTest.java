@@ -127,8 +127,8 @@ class TabChangesTest {
         LateAuthor late = new LateAuthor(first, story.lastIndex(), 0, bob).from("192.0.2.9");
         story.by(bob).add(late.message("node1"));
 
-        assertEquals("192.0.2.9", rows(ADMIN, ofGuest(100)).get(0).client());
-        assertEquals("", rows(OWNER, ofGuest(100)).get(0).client());
+        assertEquals("192.0.2.9", rows(ADMIN, ofGuest(100)).getFirst().client());
+        assertEquals("", rows(OWNER, ofGuest(100)).getFirst().client());
     }
 
     @Test
@@ -200,7 +200,7 @@ class TabChangesTest {
     void shouldSelectByNodeSettingTimeAndDestruction() throws IOException {
         fillDatacenter();
         history.save("a@pve", WEB, "name: web\nmemory: 512\ncores: 2\n");
-        long time = rows(ADMIN, ALL).get(0).time();
+        long time = rows(ADMIN, ALL).getFirst().time();
         history.save("a@pve", "datacenter.cfg", "keyboard: de\n");
 
         List<Row> ofNode = rows(ADMIN, plainQuery(0, "node2", "", "", 0, 0, 0, false, 0));
@@ -303,7 +303,7 @@ class TabChangesTest {
         history.save("a@pve", WEB, "new-option: SECRET\n");
         history.save("a@pve", WEB, "new-option: SECRET\n\n[PENDING]\nnew-option: 2\n");
 
-        assertEquals("new-option changed (pending)", rows(ADMIN, ALL).get(0).summary());
+        assertEquals("new-option changed (pending)", rows(ADMIN, ALL).getFirst().summary());
     }
 
     @Test
@@ -311,8 +311,9 @@ class TabChangesTest {
         ClusterStory story = history.story();
         story.later(story.task("bob@pve", "qmclone 101")).save(WEB, "name: copy\n");
 
-        assertEquals("cloned from 101 on node1", rows(ADMIN, ofGuest(100)).get(0).summary());
-        assertEquals("cloned from ********** on node1", rows(OWNER, ofGuest(100)).get(0).summary());
+        assertEquals("cloned from 101 on node1", rows(ADMIN, ofGuest(100)).getFirst().summary());
+        assertEquals(
+                "cloned from ********** on node1", rows(OWNER, ofGuest(100)).getFirst().summary());
     }
 
     @Test
@@ -351,7 +352,7 @@ class TabChangesTest {
         String others =
                 "/=Sys.Syslog /*=Sys.Audit /mapping/usb/other=Mapping.Audit /nodes/node2=Sys.Audit";
 
-        Row row = rows(user("c@pve", others + " " + privilege), ALL).get(0);
+        Row row = rows(user("c@pve", others + " " + privilege), ALL).getFirst();
 
         assertEquals(words, row.object() + ": " + row.summary());
         assertEquals(List.of(), rows(user("c@pve", others), ALL));
@@ -361,7 +362,7 @@ class TabChangesTest {
     void shouldListTheFirstSshKey() throws IOException {
         history.save("a@pve", "priv/authorized_keys", "ssh-rsa a\n");
 
-        assertEquals("SSH key added", rows(ADMIN, ALL).get(0).summary());
+        assertEquals("SSH key added", rows(ADMIN, ALL).getFirst().summary());
     }
 
     @Test

@@ -112,7 +112,7 @@ class TabFilterTest {
 
             String unreadable = "Changed (content is redacted or unreadable)";
             assertEquals(List.of(unreadable, unreadable), descriptions.subList(1, 3));
-            assertFalse(descriptions.get(0).contains("redacted"), descriptions::toString);
+            assertFalse(descriptions.getFirst().contains("redacted"), descriptions::toString);
         }
     }
 

@@ -79,7 +79,7 @@ class TabGapsTest {
     @Test
     void shouldShowItsOwnGapIfItIsAskedForAVersionThatItLacks() throws IOException {
         addNode("xx..xx");
-        List<Period> periods = nodes.get(0).tab().periods();
+        List<Period> periods = nodes.getFirst().tab().periods();
         long cursor = PageCursor.VERSION_MARK + periods.get(1).after();
 
         TabChanges page = page(0, cursor, 50, 0, List.of(new Period(0, Coverage.OPEN, 0)));
@@ -91,7 +91,7 @@ class TabGapsTest {
     @Test
     void shouldShowATaskWholeThatWentOnAfterTheVersionAtWhichANodeTakesOver() throws IOException {
         addNode("x");
-        ClusterStory story = nodes.get(0).story();
+        ClusterStory story = nodes.getFirst().story();
         Author task = story.task("alice@pve", "qmsnapshot 100");
         story.later(task).save(TabStory.WEB, "cores: 1\nlock: snapshot\n");
         long cursor = PageCursor.VERSION_MARK + story.lastIndex() + 1;
@@ -99,7 +99,7 @@ class TabGapsTest {
         story.later(task).save(TabStory.WEB, "cores: 3\n");
 
         TabQuery all = plainQuery(0, "", "", "", 0, 0, cursor, false, 50);
-        List<Row> rows = nodes.get(0).tab().changes(listing(USER, all)).changes();
+        List<Row> rows = nodes.getFirst().tab().changes(listing(USER, all)).changes();
 
         assertEquals(List.of("alice@pve", "user0@pve"), rows.stream().map(Row::user).toList());
     }
@@ -107,20 +107,20 @@ class TabGapsTest {
     @Test
     void shouldNotOfferWhatItRecordedBeforeItJoinedTheCluster() throws IOException {
         addNode("xx");
-        ClusterStory story = nodes.get(0).story();
+        ClusterStory story = nodes.getFirst().story();
         story.save("pve-root-ca.pem", "its own").cutOff().save("pve-root-ca.pem", "the cluster's");
         story.takeOver();
 
-        List<Period> periods = nodes.get(0).tab().periods();
+        List<Period> periods = nodes.getFirst().tab().periods();
 
         assertEquals(1, periods.size());
-        assertTrue(periods.get(0).after() > 0, periods::toString);
+        assertTrue(periods.getFirst().after() > 0, periods::toString);
     }
 
     @Test
     void shouldBeginWithTheBaseOnceRetentionHasDeletedChanges() throws IOException {
         addNode("x.x");
-        ClusterStory story = nodes.get(0).story();
+        ClusterStory story = nodes.getFirst().story();
         story.makeBase();
         story.view().close();
 
@@ -136,7 +136,7 @@ class TabGapsTest {
     @Test
     void shouldShowAtTheShellAlsoAGapThatLeftNoDifference() throws IOException {
         addNode("xx");
-        ClusterStory story = nodes.get(0).story();
+        ClusterStory story = nodes.getFirst().story();
         story.cutOff().save("user.cfg", "acl:1:/:carol@pve:Administrator:\n").delete("user.cfg");
         story.later(ClusterStory.VIM).takeOver();
         String data = "--data-dir=" + story.data.path();
@@ -156,7 +156,7 @@ class TabGapsTest {
     void shouldShowTheStartUnlessTheCountCutsTheList(String count, boolean isShown)
             throws IOException {
         addNode("xx");
-        ClusterStory story = nodes.get(0).story();
+        ClusterStory story = nodes.getFirst().story();
         story.makeBase();
         story.dropHistory();
         story.at(minute(5)).save(TabStory.WEB, "cores: 5\n");
@@ -171,7 +171,7 @@ class TabGapsTest {
     @Test
     void shouldNotFoldAnOutageIntoTheStartOfTheHistory() throws IOException {
         nodes.add(TabStory.in(directory.resolve("node1")));
-        ClusterStory story = nodes.get(0).story();
+        ClusterStory story = nodes.getFirst().story();
         story.save(TabStory.WEB, "cores: 1\n").makeBase();
         story.dropHistory();
         story.later(ClusterStory.VIM).save(TabStory.WEB, "cores: 2\n");
@@ -185,7 +185,7 @@ class TabGapsTest {
     @Test
     void shouldTellManyGapsWithoutADifferenceOnce() throws IOException {
         addNode("x");
-        ClusterStory story = nodes.get(0).story();
+        ClusterStory story = nodes.getFirst().story();
         for (int i = 0; i < 14; i++) {
             story.later(ClusterStory.VIM).cutOff().save("a", "").delete("a").takeOver();
             story.later(ClusterStory.VIM).save(TabStory.WEB, "cores: " + (i + 1) + "\n");
@@ -240,7 +240,7 @@ class TabGapsTest {
     void shouldNeitherStartAnewNorListAGuestAsDestroyedAfterALostDatabaseIsBack()
             throws IOException {
         addNode("xx");
-        ClusterStory story = nodes.get(0).story();
+        ClusterStory story = nodes.getFirst().story();
         String other = ClusterStory.vm("node1", 101);
         story.later(ClusterStory.VIM)
                 .save(other, "cores: 1\n")
@@ -260,20 +260,20 @@ class TabGapsTest {
         TabUser auditor =
                 TabStory.user("root@pam", "/=Sys.Audit /vms/0=VM.Audit /vms/100=VM.Audit");
         TabQuery destroyed = plainQuery(0, "", "", "", 0, 0, 0, true, 50);
-        List<Row> rows = nodes.get(0).tab().changes(listing(auditor, destroyed)).changes();
+        List<Row> rows = nodes.getFirst().tab().changes(listing(auditor, destroyed)).changes();
         List<String> gaps =
                 history().out().lines().filter(line -> line.contains("not recorded")).toList();
 
         assertEquals(List.of("history", "vm 101"), rows.stream().map(Row::object).toList());
         assertEquals(1, gaps.size(), gaps::toString);
-        assertTrue(gaps.get(0).contains("not recorded from "), gaps::toString);
+        assertTrue(gaps.getFirst().contains("not recorded from "), gaps::toString);
         assertEquals(
                 gaps,
                 history().out().lines().filter(line -> line.contains("copied from node")).toList());
     }
 
     private CommandRun history(String... options) {
-        String data = "--data-dir=" + nodes.get(0).story().data.path();
+        String data = "--data-dir=" + nodes.getFirst().story().data.path();
         return CommandRun.of(
                 Stream.concat(Stream.of("history", data), Stream.of(options))
                         .toArray(String[]::new));

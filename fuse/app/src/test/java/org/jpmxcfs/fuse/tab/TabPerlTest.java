@@ -333,7 +333,7 @@ class TabPerlTest {
         Handlers handlers = new Handlers();
         handlers.relay(
                 "tab-changes",
-                line -> {
+                _ -> {
                     throw new StartingException();
                 });
         try (ControlServer server = new ControlServer(socket(), handlers)) {

@@ -153,7 +153,8 @@ class TabPlanTest {
     })
     void shouldPreviewTheDefaultOfAnAbsentSetting(
             String path, String before, String after, String words) throws IOException {
-        TabChanges.Setting shown = planOf(path, before, after).objects().get(0).settings().get(0);
+        TabChanges.Setting shown =
+                planOf(path, before, after).objects().getFirst().settings().getFirst();
 
         String now = Objects.requireNonNullElse(shown.shownBefore(), shown.before());
         assertEquals(words, "%s: %s -> %s".formatted(shown.label(), now, shown.shownAfter()));
@@ -288,7 +289,7 @@ class TabPlanTest {
         assertEquals(
                 List.of("delete ./rules/0", "set ./rules/0 moveto=2"),
                 steps.stream().map(step -> text(step.back())).toList());
-        assertEquals(List.of(in, out), steps.get(1).back().get(0).rules());
+        assertEquals(List.of(in, out), steps.get(1).back().getFirst().rules());
     }
 
     @Test

@@ -101,11 +101,12 @@ class TabReadingTest {
         history.save("a@pve", path, before.replace('~', '\n') + "\n");
         history.save("a@pve", path, after.replace('~', '\n') + "\n");
 
-        TabChanges.Display shown = rows(ADMIN, "").get(0).display();
+        TabChanges.Display shown = rows(ADMIN, "").getFirst().display();
 
         assertEquals(words, shown.title() + ": " + shown.description());
         assertEquals(emphasis, shown.emphasis());
-        assertEquals(shown, rows(ADMIN, words.replace(": ", " ")).get(0).display(), "by search");
+        assertEquals(
+                shown, rows(ADMIN, words.replace(": ", " ")).getFirst().display(), "by search");
     }
 
     @ParameterizedTest
@@ -115,10 +116,10 @@ class TabReadingTest {
         history.save("a@pve", path, header + "\n\tcomment N%C3%A4chtlich\n");
         String data = "--data-dir=" + history.story().data.path();
 
-        Row row = rows(ADMIN, "nächtlich").get(0);
+        Row row = rows(ADMIN, "nächtlich").getFirst();
 
         assertEquals("comment a -> Nächtlich", row.summary());
-        assertEquals("Nächtlich", row.settings().get(0).shownAfter());
+        assertEquals("Nächtlich", row.settings().getFirst().shownAfter());
         assertTrue(CommandRun.of("blame", path, data).out().contains("Nächtlich"));
     }
 
@@ -135,7 +136,8 @@ class TabReadingTest {
                 rows(ADMIN, "").stream().map(Row::summary).toList());
         try (HistoryView view = history.story().view()) {
             Change forSyslog = view.change(added).orElseThrow().withHarmlessValues();
-            assertEquals("SSH key added: " + FINGERPRINT, ChangeWords.of(forSyslog).get(0).what());
+            assertEquals(
+                    "SSH key added: " + FINGERPRINT, ChangeWords.of(forSyslog).getFirst().what());
         }
     }
 
@@ -145,11 +147,11 @@ class TabReadingTest {
         history.save("a@pve", WEB, old + "\n");
         history.save("a@pve", WEB, old + KEY.replace(" ", "%20") + "%20eve%40laptop%0A\n");
 
-        Row row = rows(ADMIN, "").get(0);
+        Row row = rows(ADMIN, "").getFirst();
 
         assertEquals(
                 "SSH key added: eve@laptop (" + FINGERPRINT + ")", row.display().description());
-        assertEquals("", row.settings().get(0).shownBefore());
+        assertEquals("", row.settings().getFirst().shownBefore());
     }
 
     @Test
@@ -224,7 +226,7 @@ class TabReadingTest {
         List<Row> rows = rows(ADMIN, "needle");
 
         assertEquals(1, rows.size());
-        Setting notes = rows.get(0).settings().get(0);
+        Setting notes = rows.getFirst().settings().getFirst();
         assertTrue(notes.after().matches("(word ){400}\\.{3} \\[\\p{XDigit}{8}]"), notes.after());
     }
 
@@ -257,7 +259,7 @@ class TabReadingTest {
 
         List<Row> rows = rows(user("c@pve", "/=Sys.Syslog /*="), "");
 
-        assertEquals("role R", rows.get(0).object());
+        assertEquals("role R", rows.getFirst().object());
         assertFalse(rows.toString().contains("HIDDEN"), rows::toString);
     }
 
@@ -274,7 +276,7 @@ class TabReadingTest {
         story.later(story.task("bob@pve", title)).save(WEB, "cores: 1\n");
 
         TabChanges.Task task =
-                rows(user(name, privileges + " /vms/100=VM.Audit"), "").get(0).task();
+                rows(user(name, privileges + " /vms/100=VM.Audit"), "").getFirst().task();
 
         assertEquals(isShown ? title : null, task == null ? null : task.type() + " " + task.id());
     }
@@ -310,7 +312,7 @@ class TabReadingTest {
 
         assertEquals(
                 needs,
-                rows(ADMIN, "").get(0).needs().stream()
+                rows(ADMIN, "").getFirst().needs().stream()
                         .map(it -> (it.setting() + " " + it.path() + " " + it.privileges()).strip())
                         .collect(Collectors.joining("; ")));
     }
@@ -330,8 +332,8 @@ class TabReadingTest {
         assertEquals(
                 List.of("Gap", "VM 100", "Start of the history"),
                 rows.stream().map(row -> row.display().title()).toList());
-        assertTrue(rows.get(0).gapEnd() >= rows.get(0).time());
-        assertNull(rows.get(0).display().link());
+        assertTrue(rows.getFirst().gapEnd() >= rows.getFirst().time());
+        assertNull(rows.getFirst().display().link());
         assertEquals(4, lines.size(), lines::toString);
         assertTrue(lines.get(2).startsWith("Changes were deleted up to "), lines::toString);
         assertTrue(lines.get(3).startsWith("Changes were not recorded from "), lines::toString);

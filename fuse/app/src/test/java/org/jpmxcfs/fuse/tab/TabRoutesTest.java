@@ -106,7 +106,7 @@ class TabRoutesTest {
         }
 
         // then
-        TabUser user = users.get(0);
+        TabUser user = users.getFirst();
         Map<String, Set<String>> granted = new HashMap<>(user.privileges());
         granted.values().removeIf(Set::isEmpty);
         assertEquals(

@@ -149,7 +149,8 @@ class ArchivedDaysTest {
         archiveDays("monday", "tuesday", "wednesday");
         storeTrees();
         dropJournal();
-        long neededBytes = Files.size(node.data().archive().base()) + segments().get(0).diskBytes();
+        long neededBytes =
+                Files.size(node.data().archive().base()) + segments().getFirst().diskBytes();
 
         long firstLeft = node.archive.trimming().giveUpOldest(neededBytes).orElseThrow();
 
@@ -214,7 +215,7 @@ class ArchivedDaysTest {
         node.close();
         try (StoredHistory stored = StoredHistory.open(node.data())) {
             stored.archiveCheck().repair(now);
-            assertEquals(List.of(), stored.archiveCheck().faults(record -> {}));
+            assertEquals(List.of(), stored.archiveCheck().faults(_ -> {}));
         }
         open();
     }

@@ -48,7 +48,7 @@ class RedactionRunTest {
                                     node.materializer,
                                     chain,
                                     node.archive,
-                                    nanos -> true);
+                                    _ -> true);
 
             // then
             assertEquals(RedactionRun.Result.DONE, result);
@@ -65,8 +65,7 @@ class RedactionRunTest {
             Redaction found = redactionOf(node.materializer.tree().find(PATH));
             Path audit = Files.createDirectories(AuditChain.directoryIn(node.data().journal()));
 
-            new OwnRedactions(node.data(), (asked, data, progress) -> found)
-                    .of(request, ProgressListener.NONE);
+            new OwnRedactions(node.data(), (_, _, _) -> found).of(request, ProgressListener.NONE);
 
             try (DirectoryStream<Path> stored = Files.newDirectoryStream(audit, "redaction-*")) {
                 assertEquals(0100600, Files.getAttribute(stored.iterator().next(), "unix:mode"));
@@ -75,7 +74,7 @@ class RedactionRunTest {
     }
 
     private static byte[] contentInWholeTree(StoredNode node) throws IOException {
-        WholeTree tree = WholeTree.listIn(node.data().archive().trees()).get(0);
+        WholeTree tree = WholeTree.listIn(node.data().archive().trees()).getFirst();
         return tree.load().content(Location.of(PATH)).toBytes();
     }
 

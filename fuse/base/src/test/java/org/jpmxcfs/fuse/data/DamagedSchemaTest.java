@@ -148,7 +148,7 @@ class DamagedSchemaTest {
     private DatabaseVerdict predict(Path directory) throws IOException {
         Path copy = temp.resolve("predicted-" + directory.getFileName());
         DamagedFiles.copyDirectory(directory, copy);
-        return Recovery.withDefaults(new DataDirectory(copy), notice -> {})
+        return Recovery.withDefaults(new DataDirectory(copy), _ -> {})
                 .examination()
                 .examine(Optional.empty(), Examination.Depth.PREDICTION)
                 .database();

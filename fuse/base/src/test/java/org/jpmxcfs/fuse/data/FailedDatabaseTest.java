@@ -63,10 +63,10 @@ class FailedDatabaseTest {
             try (StoredNode node = StoredNode.open(directory)) {
 
                 // then
-                assertTrue(node.repairs.get(0).contains("had failed"), node.repairs::toString);
+                assertTrue(node.repairs.getFirst().contains("had failed"), node.repairs::toString);
                 assertEquals("dir: local", node.read("storage.cfg"));
             }
-            first = i == 0 ? keptFiles().get(0) : first;
+            first = i == 0 ? keptFiles().getFirst() : first;
         }
         assertEquals(3, keptFiles().size());
         assertTrue(keptFiles().contains(first));

@@ -123,7 +123,7 @@ class JournalRepairTest {
         // given a journal that has lost its last entry
         Path newest = DamagedFiles.newest(directory);
         List<DamagedFiles.Stored> entries = DamagedFiles.entries(newest);
-        DamagedFiles.cut(newest, entries.get(entries.size() - 1).at());
+        DamagedFiles.cut(newest, entries.getLast().at());
 
         // when a start fails after it has recorded the change again, under a reused index
         InstantSource failingClock =
@@ -160,7 +160,7 @@ class JournalRepairTest {
                 StoredNode.SETTINGS,
                 "boot-1",
                 InstantSource.system(),
-                notice -> {},
+                _ -> {},
                 ProgressListener.NONE);
     }
 

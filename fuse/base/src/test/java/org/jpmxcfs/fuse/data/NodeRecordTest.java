@@ -34,7 +34,7 @@ class NodeRecordTest {
                         .moving(data, obstacle.resolve("inside"), data.cluster());
 
         // when
-        assertThrows(IOException.class, () -> NodeRecord.change(data, now -> joined));
+        assertThrows(IOException.class, () -> NodeRecord.change(data, _ -> joined));
 
         // then
         assertTrue(Files.exists(dir.resolve("before/config.db")));

@@ -110,7 +110,7 @@ class TornDatabaseTest {
         // then
         try (StoredNode node = StoredNode.open(killed)) {
             assertNotEquals(digest, node.digest());
-            assertTrue(node.repairs.get(0).contains("another program"), node.repairs::toString);
+            assertTrue(node.repairs.getFirst().contains("another program"), node.repairs::toString);
         }
     }
 

@@ -47,7 +47,7 @@ class UncommittedEntriesTest {
 
         // when
         try (Recovery.Opened member =
-                Recovery.withDefaults(data, notice -> {}).open(Optional.of(marks))) {
+                Recovery.withDefaults(data, _ -> {}).open(Optional.of(marks))) {
             // then
             Tree tree = member.materializer().tree();
             assertNotNull(tree.find("committed"));

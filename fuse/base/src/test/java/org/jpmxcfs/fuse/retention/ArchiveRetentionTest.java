@@ -123,7 +123,7 @@ class ArchiveRetentionTest {
         retention(new History(LIMITS.age(), 1 << 20)).announce(notices::add).drop();
 
         assertEquals(1, notices.size());
-        assertTrue(notices.get(0).contains("lowered to 1d,1MiB"), notices::toString);
+        assertTrue(notices.getFirst().contains("lowered to 1d,1MiB"), notices::toString);
     }
 
     @Test

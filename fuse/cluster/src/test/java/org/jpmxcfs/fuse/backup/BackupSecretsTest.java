@@ -158,7 +158,7 @@ class BackupSecretsTest {
         // given
         Member self = new Member(1, "node1", "127.0.0.1", 5405, true);
         DataDirectory old = new DataDirectory(Files.createDirectory(dir.resolve("old")));
-        try (StoppedNode node = StoppedNode.open(old, line -> {})) {
+        try (StoppedNode node = StoppedNode.open(old, _ -> {})) {
             node.files().replace(CorosyncConf.PATH, CorosyncConf.fresh("home", self).toBytes());
         }
 
@@ -182,7 +182,7 @@ class BackupSecretsTest {
         DataDirectory data = new DataDirectory(machine.resolve("data"));
         RestorePlan plan =
                 RestorePlan.of(manifest(), machine, Set.of(Part.TREE, Part.INCLUDED), true);
-        new NodeRestore(content, machine, data, Instant.EPOCH, line -> {})
+        new NodeRestore(content, machine, data, Instant.EPOCH, _ -> {})
                 .run(plan, Optional.of("lab"));
         return machine;
     }

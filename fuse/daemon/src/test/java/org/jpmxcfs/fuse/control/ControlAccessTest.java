@@ -30,7 +30,7 @@ class ControlAccessTest {
         // given
         AtomicInteger servedCount = new AtomicInteger();
         Handlers handlers = new Handlers();
-        handlers.carryOut(Request.Flush.class, request -> servedCount.incrementAndGet());
+        handlers.carryOut(Request.Flush.class, _ -> servedCount.incrementAndGet());
         Path socket = directory.resolve("node.socket");
         try (ControlServer server = new ControlServer(socket, handlers)) {
             server.start(false);

@@ -57,7 +57,7 @@ class LinkTest {
     void shouldLetAHandlerAskThePeerThatWaitsForIt() throws IOException {
         ChangeTimes times =
                 new ChangeTimes(List.of(0.5, Double.POSITIVE_INFINITY), List.of(1L, 2L));
-        daemonHandlers.answer(LinkRequests.ReadChangeTimes.class, request -> times);
+        daemonHandlers.answer(LinkRequests.ReadChangeTimes.class, _ -> times);
         childHandlers.answer(LinkRequests.ReadChangeTimes.class, child::ask);
         DaemonThreads.create("child", child::receive).start();
 
@@ -68,8 +68,8 @@ class LinkTest {
     void shouldRefuseAReplyThatIsTooLargeAndGoOn() throws IOException {
         childHandlers.answer(
                 LinkRequests.Check.class,
-                request -> new LinkRequests.Checked(1, "x".repeat(9 << 20), 0, null));
-        childHandlers.carryOut(LinkRequests.Stop.class, request -> {});
+                _ -> new LinkRequests.Checked(1, "x".repeat(9 << 20), 0, null));
+        childHandlers.carryOut(LinkRequests.Stop.class, _ -> {});
         DaemonThreads.create("child", child::receive).start();
 
         CompletableFuture<LinkRequests.Checked> large = daemon.askLater(new LinkRequests.Check(0));
@@ -94,7 +94,7 @@ class LinkTest {
 
     @Test
     void shouldAnswerARequestWithoutTimeLimitThatFoundTheQueueFull() throws Exception {
-        childHandlers.carryOut(LinkRequests.Stop.class, request -> {});
+        childHandlers.carryOut(LinkRequests.Stop.class, _ -> {});
         for (int size = 1 << 20; size > 0; size /= 2) {
             byte[] filler = new byte[size];
             for (int i = 0; i < (size == 1 << 20 ? 17 : 2); i++) {
@@ -107,7 +107,7 @@ class LinkTest {
         DaemonThreads.create("child", child::receive).start();
 
         // The child may refuse it as one of too many.
-        assertTrue(pending.handle((done, refusal) -> true).get(1, TimeUnit.MINUTES));
+        assertTrue(pending.handle((_, _) -> true).get(1, TimeUnit.MINUTES));
     }
 
     @Test

@@ -54,7 +54,7 @@ class CheckResultsTest {
         supervisor =
                 new HistorySupervisor(
                         this::start,
-                        isRunning -> lookCount.incrementAndGet() < 0,
+                        _ -> lookCount.incrementAndGet() < 0,
                         HistorySupervisor.Urgency.NONE,
                         new HistorySupervisor.Times(
                                 NEVER, NEVER, NEVER, NEVER, NEVER, MOMENT, MOMENT, A_WHILE));

@@ -130,7 +130,7 @@ class HistorySupervisorTest {
 
         Until.holds("a second process", () -> processIds.size() >= 2);
 
-        assertFalse(ProcessHandle.of(processIds.get(0)).isPresent());
+        assertFalse(ProcessHandle.of(processIds.getFirst()).isPresent());
         assertTrue(supervisor.status().failures() >= 1);
     }
 
@@ -148,7 +148,7 @@ class HistorySupervisorTest {
                                 || supervisor.status().failures() > 0);
 
         assertEquals(0, supervisor.status().failures());
-        assertEquals(processIds.get(0), supervisor.status().processId());
+        assertEquals(processIds.getFirst(), supervisor.status().processId());
     }
 
     @ParameterizedTest
@@ -159,7 +159,7 @@ class HistorySupervisorTest {
 
         Until.holds("a kill", () -> supervisor.status().trouble().contains("was killed after"));
 
-        Until.holds("its end", () -> ProcessHandle.of(processIds.get(0)).isEmpty());
+        Until.holds("its end", () -> ProcessHandle.of(processIds.getFirst()).isEmpty());
     }
 
     @Test
@@ -204,7 +204,7 @@ class HistorySupervisorTest {
         int before = looks.get();
         Until.holds("further looks", () -> looks.get() > before + 10);
 
-        assertEquals(processIds.get(0), supervisor.status().processId());
+        assertEquals(processIds.getFirst(), supervisor.status().processId());
     }
 
     /** Answers each request with a report that has these fields. */
@@ -243,7 +243,7 @@ class HistorySupervisorTest {
                             processIds.add(child.pid());
                             return child;
                         },
-                        isRunning -> {
+                        _ -> {
                             boolean wasUrgent = isUrgent.get();
                             looks.incrementAndGet();
                             if (times.equals(RARE_LOOKS)) {

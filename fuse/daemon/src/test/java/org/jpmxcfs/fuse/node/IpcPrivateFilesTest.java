@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** The service checks a path as text, so the tree must know no other spelling of it. */
 class IpcPrivateFilesTest {
     private final Tree tree =
-            new TreeLoader().load(inode -> new byte[0], new LockTable(() -> 0), 64 << 20);
+            new TreeLoader().load(_ -> new byte[0], new LockTable(() -> 0), 64 << 20);
 
     @Test
     void shouldGiveAReaderNoPrivateFileUnderAnySpelling() {
@@ -36,10 +36,7 @@ class IpcPrivateFilesTest {
         apply(new Mutation.Create(Location.of("priv/key")));
         IpcView view =
                 new IpcView(
-                        () -> tree,
-                        count -> List.of(),
-                        new VirtualFiles(List.of()),
-                        (mutation, by) -> null);
+                        () -> tree, _ -> List.of(), new VirtualFiles(List.of()), (_, _) -> null);
         Client root = new Client(0, 1, Client.Access.READ_WRITE);
         Client reader = new Client(33, 1, Client.Access.READ_ONLY);
         String tooLong = "x/".repeat(Limits.PATH_BYTES_MAX);

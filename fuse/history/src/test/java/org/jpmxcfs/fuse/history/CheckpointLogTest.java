@@ -112,8 +112,7 @@ class CheckpointLogTest {
 
     private List<Long> indexesAfter(long index, int count) throws IOException {
         LogFilter filter =
-                new LogFilter(
-                        Optional.of(Moment.after(index)), Optional.empty(), line -> true, true);
+                new LogFilter(Optional.of(Moment.after(index)), Optional.empty(), _ -> true, true);
         try (LogSearch search = new LogSearch(node.data(), filter, ProgressListener.NONE)) {
             List<LogLine> lines = search.newest(count, /* isFlushed= */ true);
             assertEquals(List.of(), search.failures());

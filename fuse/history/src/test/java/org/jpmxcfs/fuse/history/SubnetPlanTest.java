@@ -56,7 +56,7 @@ class SubnetPlanTest {
         RestorationPlan plan = plan(Optional.empty());
         Files.writeString(tree.resolve("sdn/.lock"), "token");
 
-        String trouble = plan.carryOut(plan.actions(), action -> {}).orElseThrow();
+        String trouble = plan.carryOut(plan.actions(), _ -> {}).orElseThrow();
 
         assertTrue(trouble.startsWith("SDN is locked"), trouble);
         assertFalse(Files.exists(tree.resolve("sdn/vnets.cfg")));

@@ -102,10 +102,9 @@ public final class CheckTarget implements FuzzTarget {
     }
 
     private static void edit(String path, byte[] content) throws UserException {
-        Change none = (target, name) -> Optional.of(name);
+        Change none = (_, name) -> Optional.of(name);
         assertArrayEquals(content, References.change(path, Optional.of(content), none));
-        Change removal =
-                (target, name) -> Optional.of(name).filter(it -> !it.matches("hamburg|7005"));
+        Change removal = (_, name) -> Optional.of(name).filter(it -> !it.matches("hamburg|7005"));
         for (Change change : List.of(Change.renamed(Target.NODE, Map.of(NODE, "kiel")), removal)) {
             References.change(path, Optional.of(content), change);
         }

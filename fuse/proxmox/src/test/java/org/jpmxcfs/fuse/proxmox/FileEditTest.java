@@ -93,7 +93,7 @@ class FileEditTest {
         Path locks = Files.createDirectories(tree.resolve(TreePaths.LOCKS));
         Path lock = locks.resolve(ClusterLock.nameFor(path));
 
-        FileEdit.of(path, "", present -> Names.toBytes("locked: " + Files.exists(lock)))
+        FileEdit.of(path, "", _ -> Names.toBytes("locked: " + Files.exists(lock)))
                 .carryOut(files, isShared);
 
         assertEquals("locked: " + isLocked, Files.readString(tree.resolve(path)));
@@ -107,6 +107,6 @@ class FileEditTest {
     }
 
     private static FileEdit writing(String path, String text) {
-        return FileEdit.of(path, "", present -> Names.toBytes(text));
+        return FileEdit.of(path, "", _ -> Names.toBytes(text));
     }
 }

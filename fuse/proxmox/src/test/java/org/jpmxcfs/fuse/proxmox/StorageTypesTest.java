@@ -30,7 +30,7 @@ class StorageTypesTest {
                 SectionFile.of(
                         "storage.cfg", section.replace(";", "\n\t") + "\n", Diagnostic.DISCARD);
 
-        assertEquals(isShared, StorageTypes.isShared(file.sections().get(0)));
+        assertEquals(isShared, StorageTypes.isShared(file.sections().getFirst()));
     }
 
     /** Undo and adoption both ask whether two storages have the same volumes. */

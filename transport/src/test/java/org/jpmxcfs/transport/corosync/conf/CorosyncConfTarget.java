@@ -48,7 +48,7 @@ public final class CorosyncConfTarget implements FuzzTarget {
         assertArrayEquals(input, conf.toBytes());
         assertEquals(conf.configVersion(), ConfiguredCluster.read(input).version());
         conf.withoutEffect();
-        Member last = conf.members().get(conf.members().size() - 1);
+        Member last = conf.members().getLast();
         conf.links().seenFrom(last.id());
         for (Member.Kind kind : Member.Kind.values()) {
             int id = (int) conf.nextNodeId(Set.of(), kind);

@@ -72,7 +72,7 @@ class LinkTableTest {
                 parse(FILE.replaceAll(" *ring0_addr.*\n", ""))
                         .withNode(new Member(3, "c", "10.2.0.3", 5410, true));
 
-        assertEquals("10.2.0.1", conf.members().get(0).address());
+        assertEquals("10.2.0.1", conf.members().getFirst().address());
         assertEquals(List.of(new LinkAddress(2, "10.2.0.3", 5410)), conf.links().of(3));
     }
 

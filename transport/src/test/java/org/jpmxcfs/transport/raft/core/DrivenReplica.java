@@ -105,7 +105,7 @@ final class DrivenReplica implements Source, Step.Storage<RuntimeException>, Ste
                 };
         replica =
                 new Replica(
-                        new Identity(members.get(0).id(), SELF_INCARNATION, 1),
+                        new Identity(members.getFirst().id(), SELF_INCARNATION, 1),
                         settings,
                         recovery,
                         this,
@@ -291,7 +291,7 @@ final class DrivenReplica implements Source, Step.Storage<RuntimeException>, Ste
     <T extends Message> T sentOne(int to, Class<T> kind) {
         List<T> messages = sent(to, kind);
         assertEquals(1, messages.size(), sent::toString);
-        return messages.get(0);
+        return messages.getFirst();
     }
 
     Role role() {

@@ -307,7 +307,7 @@ class LeaderTest {
 
         for (int heartbeat = 0; heartbeat < 60; heartbeat++) {
             node.acknowledgedBy(2).pass(RaftSettings.HEARTBEAT_NANOS);
-            node.sent(2, Message.CampaignNow.class).forEach(order -> orderedAt.add(node.now));
+            node.sent(2, Message.CampaignNow.class).forEach(_ -> orderedAt.add(node.now));
         }
 
         assertEquals(2, orderedAt.size());

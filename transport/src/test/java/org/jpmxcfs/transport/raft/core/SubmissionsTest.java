@@ -151,7 +151,7 @@ class SubmissionsTest {
         assertEquals(2, follower.sentOne(2, Message.Forward.class).requests().size());
 
         follower.take(new Input.Tick());
-        assertEquals(3, follower.sentOne(2, Message.Forward.class).requests().get(0).id());
+        assertEquals(3, follower.sentOne(2, Message.Forward.class).requests().getFirst().id());
     }
 
     @Test

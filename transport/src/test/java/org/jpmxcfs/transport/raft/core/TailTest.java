@@ -26,9 +26,9 @@ class TailTest {
             int choice = expected.isEmpty() ? 0 : random.nextInt(20);
             if (choice < 13) {
                 expected.add(entry(next++, random.nextInt(100)));
-                tail.add(expected.get(expected.size() - 1));
+                tail.add(expected.getLast());
             } else if (choice < 19) {
-                expected.remove(0);
+                expected.removeFirst();
                 tail.removeOldest();
             } else {
                 long from = next - 1 - random.nextInt(3);
@@ -50,7 +50,7 @@ class TailTest {
         entries.forEach(tail::add);
 
         assertEquals(entries.subList(0, 2), tail.from(1, ALL, 2));
-        assertEquals(entries.subList(0, 2), tail.from(1, 2 * Weight.of(entries.get(0)), ALL));
+        assertEquals(entries.subList(0, 2), tail.from(1, 2 * Weight.of(entries.getFirst()), ALL));
         assertEquals(entries.subList(1, 2), tail.from(2, 1, ALL));
     }
 

@@ -135,7 +135,7 @@ final class ClusterSequencerRaces {
         long deadlineNanos = System.nanoTime() + SUBMIT_NANOS;
         PendingCalls.Call call =
                 new PendingCalls.Call(
-                        TestCluster.create("late"), Author.UNKNOWN, 0, deadlineNanos, id -> {});
+                        TestCluster.create("late"), Author.UNKNOWN, 0, deadlineNanos, _ -> {});
         assertEquals(Outcome.refused(Refusal.IO_ERROR), sequencer.submit(call));
     }
 }

@@ -51,7 +51,7 @@ class ClusterSyncTest {
                 assertTrue(writer.submit("lock").isDone());
                 assertFalse(fsync.isDone());
 
-                disks.get(0).complete(null);
+                disks.getFirst().complete(null);
                 assertTrue(fsync.get().isDone());
             } finally {
                 disks.forEach(disk -> disk.complete(null));

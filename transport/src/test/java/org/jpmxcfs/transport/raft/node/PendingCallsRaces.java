@@ -55,7 +55,7 @@ final class PendingCallsRaces {
         long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         PendingCalls.Call call =
                 new PendingCalls.Call(
-                        TestCluster.create("a"), Author.UNKNOWN, 0, deadlineNanos, id -> {});
+                        TestCluster.create("a"), Author.UNKNOWN, 0, deadlineNanos, _ -> {});
         if (calls.add(call)) {
             scheduledTakes.release();
         }

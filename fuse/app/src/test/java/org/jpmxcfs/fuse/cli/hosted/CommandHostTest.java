@@ -54,7 +54,7 @@ class CommandHostTest {
                     new Handlers());
 
     private final CommandHost.Program program =
-            (out, err, words) ->
+            (out, err, _) ->
                     new CommandLine(new Example())
                             .setOut(out)
                             .setErr(err)
@@ -64,7 +64,7 @@ class CommandHostTest {
     private Duration timeLimit = Duration.ofMinutes(5);
     private boolean hasJournal;
     private CommandHost host;
-    private Body body = command -> {};
+    private Body body = _ -> {};
 
     private interface Body {
         void run(Example command) throws IOException;
@@ -114,7 +114,7 @@ class CommandHostTest {
     @ValueSource(strings = {"--fix", "--help", "@file"})
     void shouldNotBeginWhatIsNoPlainReading(String word) {
         AtomicBoolean hasRun = new AtomicBoolean();
-        body = command -> hasRun.set(true);
+        body = _ -> hasRun.set(true);
 
         assertThrows(RefusedException.class, () -> run(word));
         assertFalse(hasRun.get());
@@ -144,7 +144,7 @@ class CommandHostTest {
 
     @Test
     void shouldRefuseAFailureBeforeTheCommandHasFoundThisNode() {
-        body = command -> TreePath.of("/hidden/by/the/sandbox");
+        body = _ -> TreePath.of("/hidden/by/the/sandbox");
 
         assertRefused("is not below a mount");
     }
@@ -158,7 +158,7 @@ class CommandHostTest {
 
     private void failInHistory(IOException failure) {
         body =
-                command -> {
+                _ -> {
                     HostedRun.current().orElseThrow().history();
                     throw failure;
                 };
@@ -176,7 +176,7 @@ class CommandHostTest {
         body = Example::report;
         assertRefused("the data in /other", "--data-dir=/other");
 
-        body = command -> LiveMount.at(Path.of("/mnt/other"));
+        body = _ -> LiveMount.at(Path.of("/mnt/other"));
         assertRefused("the mount /mnt/other");
     }
 
@@ -186,7 +186,7 @@ class CommandHostTest {
         assertEquals(0, catchUpCount.get());
 
         body =
-                command -> {
+                _ -> {
                     HostedRun.current().orElseThrow().history();
                     HostedRun.current().orElseThrow().history();
                 };
@@ -213,7 +213,7 @@ class CommandHostTest {
 
     @Test
     void shouldEndACommandThatPrintsTooMuch() {
-        body = command -> Terminal.rawOutput().write(new byte[3 << 20]);
+        body = _ -> Terminal.rawOutput().write(new byte[3 << 20]);
 
         assertRefused("prints more than");
     }
@@ -226,7 +226,7 @@ class CommandHostTest {
         Semaphore goOn = new Semaphore(0);
         Semaphore ended = new Semaphore(0);
         body =
-                command -> {
+                _ -> {
                     begun.release();
                     goOn.acquireUninterruptibly();
                     try (ProgressLine progress = ProgressLine.on(null, "working")) {

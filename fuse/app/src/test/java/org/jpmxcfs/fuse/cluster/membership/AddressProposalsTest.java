@@ -64,8 +64,8 @@ class AddressProposalsTest {
         links.add(linksOf(second));
         DataDirectory data = TestMembers.data(first.machine);
         MemberAddresses addresses =
-                new MemberAddresses(first.stored, data, () -> links.get(0), tasks::add);
-        proposals = new AddressProposals(1, addresses, () -> links.get(0), id -> "node" + id);
+                new MemberAddresses(first.stored, data, () -> links.getFirst(), tasks::add);
+        proposals = new AddressProposals(1, addresses, () -> links.getFirst(), id -> "node" + id);
     }
 
     @AfterEach
@@ -142,6 +142,6 @@ class AddressProposalsTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 LinkSettings.defaults(),
                 listener,
-                (request, from) -> new CompletableFuture<>());
+                (_, _) -> new CompletableFuture<>());
     }
 }

@@ -67,7 +67,7 @@ class ReleasedPeerTest {
 
     @Test
     void shouldReportWhatItReads() throws IOException {
-        byte[] json = StatusJson.bytes(first.member.status().members().get(0).report());
+        byte[] json = StatusJson.bytes(first.member.status().members().getFirst().report());
 
         JsonNode report = StatusJson.parse(json);
         assertHasFieldsOf(REPORT, report);

@@ -48,7 +48,7 @@ class SeparatedVoterTest {
         one = members.found();
         two = members.join("node2", one);
         data = TestMembers.data(two.machine);
-        separation = new NodeSeparation(two.machine, data, Instant.now(), line -> {});
+        separation = new NodeSeparation(two.machine, data, Instant.now(), _ -> {});
         removal = new MemberRemoval(new MembershipFile(two.files), two.member::status);
         Until.holds(
                 "both vote",

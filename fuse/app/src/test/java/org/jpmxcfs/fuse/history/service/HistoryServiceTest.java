@@ -57,7 +57,7 @@ class HistoryServiceTest {
         story.view().close(); // leaves all pages in the main file
         resident =
                 HistoryService.resident(
-                        story.data, this::appliedIndex, index -> false, Optional::empty);
+                        story.data, this::appliedIndex, _ -> false, Optional::empty);
         resident.start();
         assertEquals(LINES, lines(resident));
     }
@@ -145,7 +145,7 @@ class HistoryServiceTest {
     void shouldSayWhatAQueryWaitsForInsteadOfUsingUpItsTime() {
         try (HistoryService.Resident stalled =
                 HistoryService.resident(
-                        story.data, story::lastIndex, index -> false, Optional::empty)) {
+                        story.data, story::lastIndex, _ -> false, Optional::empty)) {
             IOException refusal =
                     assertThrows(
                             HistoryUnavailableException.Behind.class,
@@ -160,7 +160,7 @@ class HistoryServiceTest {
         ProxmoxApi api = new ProxmoxApi(directory.resolve("pvesh"));
         RestorationTarget target = new RestorationTarget(resident.tree().files(), Optional.of(api));
         HistoryReader.UndoChoice<UndoPlan> waiting =
-                undo -> {
+                _ -> {
                     FutureTask<Long> other =
                             new FutureTask<>(() ->
                                     resident.read(

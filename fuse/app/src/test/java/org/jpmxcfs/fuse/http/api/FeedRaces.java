@@ -41,7 +41,7 @@ final class FeedRaces {
 
     private final AtomicInteger applied = new AtomicInteger();
     private final HistoryService.Resident history =
-            HistoryService.resident(DATA, applied::get, index -> false, Optional::empty);
+            HistoryService.resident(DATA, applied::get, _ -> false, Optional::empty);
     private final OpenSecrets<Author> codes = OpenSecrets.ofCodes();
     private final Authenticator authenticator =
             new Authenticator(codes, new AccessTokens(null, InstantSource.system()), false);
@@ -51,10 +51,10 @@ final class FeedRaces {
                     "node1",
                     DATA,
                     this::tree,
-                    (index, limit) -> tree().appliedIndex(),
-                    index -> true,
+                    (_, _) -> tree().appliedIndex(),
+                    _ -> true,
                     null,
-                    count -> List.of(),
+                    _ -> List.of(),
                     null,
                     null,
                     null,
@@ -108,7 +108,7 @@ final class FeedRaces {
     }
 
     private WebResponse watch() {
-        return feed.watch(request, "", file -> true, OptionalLong.empty());
+        return feed.watch(request, "", _ -> true, OptionalLong.empty());
     }
 
     private void assertChangesAfter(long start, RecordedEvents client) {

@@ -71,12 +71,12 @@ class ProxmoxDayTest {
         // given
         Path day = Path.of("src/test/resources", name);
         List<String> recording = Files.readAllLines(day.resolve("recording.jsonl"));
-        JsonNode before = JSON.readTree(recording.get(0));
+        JsonNode before = JSON.readTree(recording.getFirst());
         long startMillis = before.path("ms").asLong();
         for (int id = 1; id <= nodeCount; id++) {
             start(id, Files.createDirectory(directory.resolve("node" + id)), before);
         }
-        ApiNode firstNode = nodes.get(0);
+        ApiNode firstNode = nodes.getFirst();
         long first = firstNode.lastIndex();
 
         // when

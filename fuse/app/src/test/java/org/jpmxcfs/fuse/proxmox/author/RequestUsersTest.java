@@ -194,7 +194,7 @@ class RequestUsersTest {
         List<String> expected = new ArrayList<>();
         for (String request : script.split("; ", -1)) {
             List<String> words = List.of(request.split(" ", -1));
-            node.log(line("ann").replace("/access/acl", words.get(0)));
+            node.log(line("ann").replace("/access/acl", words.getFirst()));
             node.change(1, worker, new Mutation.MakeDirectory(lock));
             for (String file : words.subList(1, words.size())) {
                 node.saveAs(worker.pid(), 1, worker, file, "group:g" + saveCount++ + ":::\n");
@@ -268,7 +268,7 @@ class RequestUsersTest {
         assertTrue(shown.matches("(?s).* terraform@pve!production .* API .* HA .*"), shown);
         assertEquals(List.of(), node.history("--json", "--by=root"));
         assertEquals(1, node.history("--json", "--by=terraform@pve").size());
-        assertTrue(node.history("--json").get(0).contains("\"PUT /access/acl\""));
+        assertTrue(node.history("--json").getFirst().contains("\"PUT /access/acl\""));
     }
 
     @Test
@@ -324,7 +324,7 @@ class RequestUsersTest {
         assertEquals(List.of("via node2"), clients("--search=via node2"));
         assertEquals(List.of("10.0.0.1", "10.0.0.21"), clients("--search=10.0.0."));
         assertEquals(List.of(), clients("--search=10.0.0.2"));
-        assertTrue(node.history("-p").get(0).contains(" via node2  "));
+        assertTrue(node.history("-p").getFirst().contains(" via node2  "));
     }
 
     private List<String> clients(String option) throws IOException {

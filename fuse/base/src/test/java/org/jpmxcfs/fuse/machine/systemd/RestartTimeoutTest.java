@@ -21,7 +21,7 @@ class RestartTimeoutTest {
         timeout.renew();
 
         assertEquals(2, extensions.size());
-        assertTrue(pauseNanos > 0 && pauseNanos < extensions.get(0).toNanos());
+        assertTrue(pauseNanos > 0 && pauseNanos < extensions.getFirst().toNanos());
     }
 
     @ParameterizedTest

@@ -35,7 +35,7 @@ class AddressChangeTest {
     @Test
     void shouldNameTheFirstObstaclesAndCountTheRest() {
         AddressChange change =
-                new AddressChange(new BlockedMember(), Optional.empty(), Duration.ZERO, line -> {});
+                new AddressChange(new BlockedMember(), Optional.empty(), Duration.ZERO, _ -> {});
         NewAddresses wanted = new NewAddresses(Map.of("node1", "10.1.0.1"));
 
         String message =

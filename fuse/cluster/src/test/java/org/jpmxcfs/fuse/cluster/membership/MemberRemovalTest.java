@@ -53,7 +53,7 @@ class MemberRemovalTest {
                 member(1),
                 List.of(),
                 false);
-        file = new MembershipFile(node.files(), nanos -> {});
+        file = new MembershipFile(node.files(), _ -> {});
         removal = new MemberRemoval(file, this::order, Duration.ZERO);
     }
 
@@ -147,8 +147,7 @@ class MemberRemovalTest {
         // given a node whose writes fail from its removal on
         growTo(3, "none");
         long listing = node.files().inode(CorosyncConf.PATH);
-        MemberRemoval own =
-                removalThrough(change -> node.files().inode(CorosyncConf.PATH) == listing);
+        MemberRemoval own = removalThrough(_ -> node.files().inode(CorosyncConf.PATH) == listing);
 
         // when
         own.remove("node1");
@@ -187,7 +186,7 @@ class MemberRemovalTest {
         file.change(conf -> conf.withName("node1", "berlin"));
         leaderFollowsFile = false;
         MemberRemoval own =
-                removalThrough(change -> {
+                removalThrough(_ -> {
                     leaderFollowsFile = true;
                     return true;
                 });
@@ -221,8 +220,7 @@ class MemberRemovalTest {
 
     private MemberRemoval removalThrough(Predicate<Mutation> isAccepted) {
         var files = new SequencedFiles(node::tree, new Leaderless(node.sequencer(), isAccepted));
-        return new MemberRemoval(
-                new MembershipFile(files, nanos -> {}), this::order, Duration.ZERO);
+        return new MemberRemoval(new MembershipFile(files, _ -> {}), this::order, Duration.ZERO);
     }
 
     private String refusalOf(String name) {

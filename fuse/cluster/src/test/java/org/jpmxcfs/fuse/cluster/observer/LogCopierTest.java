@@ -49,8 +49,8 @@ class LogCopierTest {
 
     private void startObserver() {
         LogRecorder recorder =
-                new LogRecorder(new DataDirectory(mount), stored, line -> true, this::append);
-        UnsharedLines unshared = new UnsharedLines("node1", ClusterLog::new, line -> fail());
+                new LogRecorder(new DataDirectory(mount), stored, _ -> true, this::append);
+        UnsharedLines unshared = new UnsharedLines("node1", ClusterLog::new, _ -> fail());
         copier = new LogCopier(new PeerLog(pmxcfs), this::dumpAll, recorder, unshared, () -> nanos);
     }
 

@@ -186,7 +186,7 @@ class SharedWriteTest {
         Runnable appends =
                 () ->
                         IntStream.range(0, 200)
-                                .forEach(i -> sequencer.submit(append(Location.of("f"), "x")));
+                                .forEach(_ -> sequencer.submit(append(Location.of("f"), "x")));
 
         // when
         Stream.generate(() -> CompletableFuture.runAsync(appends, task -> new Thread(task).start()))

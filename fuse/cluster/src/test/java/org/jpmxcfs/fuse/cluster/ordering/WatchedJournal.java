@@ -25,7 +25,7 @@ public final class WatchedJournal {
                         Proxy.newProxyInstance(
                                 getClass().getClassLoader(),
                                 new Class<?>[] {Journal.class},
-                                (proxy, method, arguments) -> call(method, arguments));
+                                (_, method, arguments) -> call(method, arguments));
     }
 
     public List<Integer> writeCounts() {

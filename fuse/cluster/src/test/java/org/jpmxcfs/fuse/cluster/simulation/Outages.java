@@ -94,7 +94,7 @@ final class Outages {
         int leaderCount = run.oracle().leaderCount();
         boolean isOnAll = random.nextBoolean();
         List<SimulatedNode> busy =
-                outages.members.stream().filter(node -> isOnAll || random.nextBoolean()).toList();
+                outages.members.stream().filter(_ -> isOnAll || random.nextBoolean()).toList();
         for (SimulatedNode node : busy) {
             node.latency(SimulatedNode.Io.BLOCKING_SYNC).slowDown(12 * SECONDS, 12 * SECONDS);
             node.slowSync(12 * SECONDS);
@@ -149,7 +149,7 @@ final class Outages {
 
     private void stall(long nanos) {
         List<SimulatedNode> affected =
-                members.stream().filter(node -> random.nextInt(3) != 0).toList();
+                members.stream().filter(_ -> random.nextInt(3) != 0).toList();
         switch (random.nextInt(6)) {
             case 0 -> run.connectOnly();
             case 1 -> run.connectOnly(affected.toArray(SimulatedNode[]::new));

@@ -79,7 +79,7 @@ class SwitchoverTest {
             conf = conf.withNode(member(id));
         }
         node.files().replace(CorosyncConf.PATH, conf.toBytes());
-        return Switchover.begin(node.files(), Engine.NETTY, nanos -> {});
+        return Switchover.begin(node.files(), Engine.NETTY, _ -> {});
     }
 
     private static Member member(int id) {

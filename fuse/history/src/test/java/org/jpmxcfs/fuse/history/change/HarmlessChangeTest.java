@@ -41,7 +41,7 @@ class HarmlessChangeTest {
                         false,
                         List.of(added));
 
-        String harmless = file.withHarmlessValues().entries().get(0).name();
+        String harmless = file.withHarmlessValues().entries().getFirst().name();
 
         assertEquals("SHA256:abc", harmless);
     }

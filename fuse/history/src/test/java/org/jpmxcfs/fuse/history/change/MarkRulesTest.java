@@ -148,7 +148,7 @@ class MarkRulesTest {
     private String marksOfLastChange() throws IOException {
         try (HistoryView view = story.view()) {
             ChangeQuery all = ChangeQuery.of(Subject.OfPath.EVERYTHING, ChangeFilter.ALL);
-            Change last = view.newest(all, 1).get(0);
+            Change last = view.newest(all, 1).getFirst();
             assertEquals(story.lastIndex(), last.head().number());
             return new MarkRules(last)
                     .all().stream().map(ChangeMark::label).collect(Collectors.joining(" "));

@@ -19,7 +19,7 @@ class EditQueueTest {
     @Test
     void shouldWaitForTheUserOfAWorkerAndKeepTheOrder() {
         // given workers of two nodes with the same process id
-        EditQueue queue = new EditQueue(any -> true, false);
+        EditQueue queue = new EditQueue(_ -> true, false);
         queue.add(write(1, 1, "user.cfg"));
         queue.add(write(2, 2, "storage.cfg"));
 

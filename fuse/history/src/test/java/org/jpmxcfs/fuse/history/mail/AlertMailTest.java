@@ -67,7 +67,7 @@ class AlertMailTest {
         String line =
                 " +\\d+  [a-z]{8}  2024-11-22 15:\\d\\d:\\d\\d  alice@pve from 192.0.2.9 on node1"
                         + "  \\[grant] permission / bob@pve: Administrator granted";
-        assertTrue(mails().get(0).lines().anyMatch(it -> it.matches(line)), mails()::toString);
+        assertTrue(mails().getFirst().lines().anyMatch(it -> it.matches(line)), mails()::toString);
     }
 
     @Test
@@ -183,7 +183,7 @@ class AlertMailTest {
                         "[secret] web-token reader: created (read-only)",
                         "[grant, secret] invitation node2: created",
                         "[removal, secret] web-token robot: removed"),
-                mails().get(0)
+                mails().getFirst()
                         .lines()
                         .filter(line -> line.contains("  ["))
                         .map(line -> line.substring(line.indexOf('[')))
@@ -197,7 +197,8 @@ class AlertMailTest {
 
         pass(4);
 
-        assertTrue(mails().get(0).contains("[grant, secret] web-token robot"), mails()::toString);
+        assertTrue(
+                mails().getFirst().contains("[grant, secret] web-token robot"), mails()::toString);
     }
 
     @Test
@@ -207,7 +208,7 @@ class AlertMailTest {
 
         pass(4);
 
-        assertTrue(mails().get(0).contains("or restart: " + KEYS), mails()::toString);
+        assertTrue(mails().getFirst().contains("or restart: " + KEYS), mails()::toString);
     }
 
     @Test
@@ -219,7 +220,8 @@ class AlertMailTest {
         pass(2);
 
         assertTrue(
-                mails().get(0).contains("[grant] group admins: users +eve@pve"), mails()::toString);
+                mails().getFirst().contains("[grant] group admins: users +eve@pve"),
+                mails()::toString);
     }
 
     @Test
@@ -232,10 +234,11 @@ class AlertMailTest {
         pass(4);
 
         assertEquals(List.of("1 grant, 1 gap"), subjects());
-        assertTrue(mails().get(0).contains("; it changed 1 object"), mails()::toString);
-        assertTrue(mails().get(0).contains("  not recorded "), mails()::toString);
+        assertTrue(mails().getFirst().contains("; it changed 1 object"), mails()::toString);
+        assertTrue(mails().getFirst().contains("  not recorded "), mails()::toString);
         assertTrue(
-                mails().get(0).contains("time and author unknown  [grant] permission / eve@pve"),
+                mails().getFirst()
+                        .contains("time and author unknown  [grant] permission / eve@pve"),
                 mails()::toString);
     }
 
@@ -247,8 +250,8 @@ class AlertMailTest {
         story.cutOff().save("nodes/node1/lrm_status", "{}").takeOver();
         pass(4);
 
-        assertTrue(subjects().get(0).endsWith(" (no setting differs)"), subjects()::toString);
-        String mail = mails().get(0);
+        assertTrue(subjects().getFirst().endsWith(" (no setting differs)"), subjects()::toString);
+        String mail = mails().getFirst();
         assertTrue(mail.matches("(?s).*not recorded .* \\(\\d+ \\w+\\): (copied|loaded) .*"), mail);
         assertFalse(mail.contains("history -p"), mail);
     }
@@ -281,7 +284,8 @@ class AlertMailTest {
 
         pass(4);
 
-        assertTrue(mails().get(0).contains("; 1 file written: " + path + "\n"), mails()::toString);
+        assertTrue(
+                mails().getFirst().contains("; 1 file written: " + path + "\n"), mails()::toString);
     }
 
     @Test
@@ -300,8 +304,8 @@ class AlertMailTest {
         pass(4);
 
         assertEquals(1, subjects().size());
-        assertTrue(subjects().get(0).matches("1 gap of \\d+ s"), subjects()::toString);
-        String mail = mails().get(0);
+        assertTrue(subjects().getFirst().matches("1 gap of \\d+ s"), subjects()::toString);
+        String mail = mails().getFirst();
         assertTrue(mail.contains("; no setting differs; 21 files written: user.cfg, "), mail);
         assertTrue(mail.contains("may have been taken back"), mail);
     }
@@ -318,7 +322,7 @@ class AlertMailTest {
         pass(4);
 
         assertEquals(1, subjects().size());
-        assertTrue(subjects().get(0).endsWith(" (no setting differs)"), subjects()::toString);
+        assertTrue(subjects().getFirst().endsWith(" (no setting differs)"), subjects()::toString);
     }
 
     @Test
@@ -354,7 +358,7 @@ class AlertMailTest {
 
         pass(4);
 
-        String mail = mails().get(0);
+        String mail = mails().getFirst();
         assertTrue(mail.contains("it changed 1 object: file ceph.conf"), mail);
         assertTrue(mail.contains("history -p"), mail);
         assertFalse(mail.contains("no setting differs"), mail);
@@ -368,7 +372,7 @@ class AlertMailTest {
 
         pass(4);
 
-        assertTrue(mails().get(0).contains("it changed 1 object: vm 100"), mails()::toString);
+        assertTrue(mails().getFirst().contains("it changed 1 object: vm 100"), mails()::toString);
     }
 
     @Test
@@ -410,8 +414,9 @@ class AlertMailTest {
         pass(120);
 
         assertEquals(List.of("1 gap in the cluster log"), subjects());
-        assertTrue(mails().get(0).contains("'jpmxcfs log'"), mails()::toString);
-        assertTrue(mails().get(0).contains(": missing here: 3 lines of node2"), mails()::toString);
+        assertTrue(mails().getFirst().contains("'jpmxcfs log'"), mails()::toString);
+        assertTrue(
+                mails().getFirst().contains(": missing here: 3 lines of node2"), mails()::toString);
     }
 
     @Test
@@ -422,7 +427,7 @@ class AlertMailTest {
         pass(2);
 
         assertEquals(List.of("1 gap"), subjects());
-        assertTrue(mails().get(0).contains("were not examined"), mails()::toString);
+        assertTrue(mails().getFirst().contains("were not examined"), mails()::toString);
     }
 
     @Test

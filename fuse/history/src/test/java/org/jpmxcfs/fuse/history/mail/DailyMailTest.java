@@ -65,7 +65,7 @@ class DailyMailTest {
 
         // then
         assertEquals(1, mails().size());
-        String mail = mails().get(0);
+        String mail = mails().getFirst();
         assertTrue(
                 mail.matches("(?s)Subject: jpmxcfs on node1: \\d+ changes?, \\d+ new find.*"),
                 mail);
@@ -102,8 +102,8 @@ class DailyMailTest {
             lookOnDay(0);
         }
 
-        assertTrue(mails().get(0).contains(": 0 changes, 1 gap\n"), mails()::toString);
-        assertTrue(mails().get(0).contains("  not recorded from "), mails()::toString);
+        assertTrue(mails().getFirst().contains(": 0 changes, 1 gap\n"), mails()::toString);
+        assertTrue(mails().getFirst().contains("  not recorded from "), mails()::toString);
     }
 
     @ParameterizedTest
@@ -130,7 +130,7 @@ class DailyMailTest {
         }
 
         assertEquals(text == null ? 0 : 1, mails().size(), mails()::toString);
-        assertTrue(text == null || mails().get(0).contains(text), mails()::toString);
+        assertTrue(text == null || mails().getFirst().contains(text), mails()::toString);
     }
 
     @Test
@@ -150,7 +150,7 @@ class DailyMailTest {
             lookOnDay(0);
         }
 
-        String mail = mails().get(0);
+        String mail = mails().getFirst();
         assertTrue(mail.contains("ci@pve  vm 100: cores 1 -> 21  (1100 such changes until "), mail);
         assertEquals(20, mail.lines().filter(line -> line.endsWith("created on node1")).count());
         assertTrue(mail.contains("(vim)  vm 100: cores 1101 -> 1\n"), mail);
@@ -169,7 +169,7 @@ class DailyMailTest {
             lookOnDay(0);
         }
 
-        assertTrue(mails().get(0).contains("file file999: created\n  and 5 more\n"));
+        assertTrue(mails().getFirst().contains("file file999: created\n  and 5 more\n"));
     }
 
     @Test
@@ -178,7 +178,8 @@ class DailyMailTest {
 
         lookOnDay(0);
 
-        assertTrue(mails().get(0).contains("keyboard set to de, login set\n"), mails()::toString);
+        assertTrue(
+                mails().getFirst().contains("keyboard set to de, login set\n"), mails()::toString);
     }
 
     @Test
@@ -188,7 +189,7 @@ class DailyMailTest {
 
         lookOnDay(0);
 
-        assertTrue(mails().get(0).contains("undo ID' on a node of Proxmox"), mails()::toString);
+        assertTrue(mails().getFirst().contains("undo ID' on a node of Proxmox"), mails()::toString);
     }
 
     @Test
@@ -214,7 +215,7 @@ class DailyMailTest {
         // then
         assertTrue(trouble.endsWith("exit status 75: queue is full"), trouble);
         assertEquals("", lookOnDay(3));
-        assertTrue(mails().get(0).contains("file notes.txt: created"), mails()::toString);
+        assertTrue(mails().getFirst().contains("file notes.txt: created"), mails()::toString);
     }
 
     @Test

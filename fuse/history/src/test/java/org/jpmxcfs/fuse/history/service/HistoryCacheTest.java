@@ -102,7 +102,7 @@ class HistoryCacheTest {
         write("second");
         assertEquals("first", textAt(first));
 
-        assertTrue(node.journal.rewrite(0, RemovedContent::removeFrom, nanos -> true));
+        assertTrue(node.journal.rewrite(0, RemovedContent::removeFrom, _ -> true));
 
         assertTrue(RemovedContent.isAll(contentAt(first)));
     }
@@ -182,7 +182,7 @@ class HistoryCacheTest {
         assertThrows(
                 NotThereException.class,
                 () ->
-                        kept.read(past -> {
+                        kept.read(_ -> {
                             throw PastState.notThere("missing", first);
                         }));
 
@@ -223,7 +223,7 @@ class HistoryCacheTest {
                         new HistoryCache.Limits(Duration.ofDays(1), Duration.ZERO, 16L << 20));
 
         Throwable refusal =
-                kept.read(past ->
+                kept.read(_ ->
                         CompletableFuture.supplyAsync(() ->
                                         assertThrows(
                                                 HistoryUnavailableException.class, this::opened))

@@ -210,7 +210,7 @@ class ChosenSettingsTest {
         UndoReport report = bench.carryOut(plan(number, setting));
         assertTrue(report.done() && !report.written().isEmpty(), report::toString);
         List<Change> changes = bench.changes();
-        return changes.get(changes.size() - 1).head().number();
+        return changes.getLast().head().number();
     }
 
     private String refusal(long number, String setting) {

@@ -165,7 +165,7 @@ class CredentialUndoTest {
         long creation = bench.edit(INVITATION + " $(id)", FIRST);
         remove(INVITATION + " $(id)");
 
-        String note = bench.restoration("priv", creation, false).notes().get(0);
+        String note = bench.restoration("priv", creation, false).notes().getFirst();
         String refusal =
                 assertThrows(
                                 RefusedException.class,

@@ -190,7 +190,7 @@ class DiskEditTest {
 
     private ChangeFilter sinceStart() {
         return new ChangeFilter(
-                Optional.of(Moment.after(start)), Optional.empty(), Optional.empty(), path -> true);
+                Optional.of(Moment.after(start)), Optional.empty(), Optional.empty(), _ -> true);
     }
 
     /** Restores the original version of a path, and returns the troubles. */

@@ -92,7 +92,7 @@ class GoingBackModelTest {
         List<Long> ends = bench.changes().stream().map(change -> change.head().number()).toList();
         for (int i = 0; i < MOMENTS; i++) {
             long moment = pick(ends);
-            UndoSelection since = wholeChanges(ChangeFilter.after(moment, any -> true));
+            UndoSelection since = wholeChanges(ChangeFilter.after(moment, _ -> true));
             UndoPlan undo =
                     bench.plan(planner -> planner.ofAll(since, SelectionPlan.Retry.NONE).plan());
             RestorationPlan restore = bench.restoration("", moment, false);

@@ -221,7 +221,7 @@ class GuestAdviceTest {
         migrate(104, "a", "b");
         migrate(103, "b", "c");
         migrate(104, "b", "a");
-        ChangeFilter since = ChangeFilter.after(start, path -> true);
+        ChangeFilter since = ChangeFilter.after(start, _ -> true);
 
         UndoReport report =
                 UndoReport.preview(

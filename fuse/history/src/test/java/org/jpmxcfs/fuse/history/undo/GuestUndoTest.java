@@ -83,7 +83,8 @@ class GuestUndoTest {
 
         assertContains("vm 103 is locked (backup)", bench.refusal(bad));
         RestorationPlan refused = bench.restoration(ON_A, locked, false);
-        assertContains("vm 103 is locked", refused.carryOut(refused.actions().get(0)).orElse(""));
+        assertContains(
+                "vm 103 is locked", refused.carryOut(refused.actions().getFirst()).orElse(""));
         bench.save(ON_A, "cores: 4\n");
         restore(bench.restoration(ON_A, locked, false));
         assertEquals("cores: 2\n", bench.text(ON_A));
@@ -99,7 +100,8 @@ class GuestUndoTest {
         assertContains("vm 103 is now a different guest", bench.refusal(edit));
         assertContains("vm 103 is now a different guest", bench.refusal(destruction));
         RestorationPlan plan = bench.restoration("", first, false);
-        assertContains("is now a different guest", plan.carryOut(plan.actions().get(0)).orElse(""));
+        assertContains(
+                "is now a different guest", plan.carryOut(plan.actions().getFirst()).orElse(""));
         assertEquals(Map.of(ON_B, "cores: 4\nname: new\n"), bench.tree());
     }
 
@@ -346,7 +348,7 @@ class GuestUndoTest {
         bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A));
         ChangeFilter ofAnna =
                 new ChangeFilter(
-                        Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
+                        Optional.empty(), Optional.empty(), Optional.of("anna@pve"), _ -> true);
 
         UndoPlan plan =
                 bench.plan(
@@ -365,7 +367,7 @@ class GuestUndoTest {
         long detached = bench.save(ON_A, "name: db\nunused0: " + DISK + "\n");
         List<String> shown = bench.preview(detached);
         assertEquals(1, shown.size(), shown::toString);
-        assertContains("scsi1", shown.get(0));
+        assertContains("scsi1", shown.getFirst());
 
         long destruction = bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A));
         assertEquals(List.of("vm 103 db (on a): comes back"), bench.preview(destruction));
@@ -432,7 +434,7 @@ class GuestUndoTest {
     }
 
     private static String contentOf(RestorationPlan plan) {
-        return Names.ofBytes(plan.actions().get(plan.actions().size() - 1).content());
+        return Names.ofBytes(plan.actions().getLast().content());
     }
 
     private long migrate() throws IOException {

@@ -203,7 +203,7 @@ class HandEditTest {
                         Optional.of(Moment.after(start)),
                         Optional.empty(),
                         Optional.of("sed"),
-                        path -> true));
+                        _ -> true));
 
         for (Map.Entry<String, Long> save : saves.entrySet()) {
             bench.undo(save.getValue());
@@ -291,12 +291,12 @@ class HandEditTest {
         answer(JUST_STARTED);
         UndoPlan sent = bench.plan(undo -> undo.of(edit));
 
-        assertTrue(direct.files().steps().get(0).update().isEmpty());
+        assertTrue(direct.files().steps().getFirst().update().isEmpty());
         assertEquals(
                 List.of(
                         "vm 103: the configuration file is written directly, without Proxmox's API"),
                 direct.notes());
-        assertTrue(sent.files().steps().get(0).update().isPresent());
+        assertTrue(sent.files().steps().getFirst().update().isPresent());
         assertEquals(List.of(), sent.notes());
     }
 

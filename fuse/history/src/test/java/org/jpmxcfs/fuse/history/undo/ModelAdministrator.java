@@ -26,7 +26,7 @@ final class ModelAdministrator {
      */
     record Operation(String task, Consumer<ModelCluster> effect, Consumer<ModelCluster> ifUndone) {
         private Operation(String task, Consumer<ModelCluster> effect) {
-            this(task, effect, cluster -> {});
+            this(task, effect, _ -> {});
         }
 
         private Operation and(Consumer<ModelCluster> more) {
@@ -196,7 +196,7 @@ final class ModelAdministrator {
     private Operation moveDisk(int life, Guest now, String disk) {
         String stale = newDisk();
         String slot = freeUnusedSlot(now.chosen);
-        Optional<String> kept = Optional.of(stale).filter(source -> random.nextInt(3) > 0);
+        Optional<String> kept = Optional.of(stale).filter(_ -> random.nextInt(3) > 0);
         return of("qmmove", life, guest -> guest.set(slot, kept, false))
                 .storing(stale, model.volumes.get(disk))
                 .storing(disk, newVolume(now.id));

@@ -72,9 +72,9 @@ final class ModelCluster {
 
         /** Sets a value, or deletes it. A pending one takes effect at the next restart. */
         void set(String name, Optional<String> value, boolean isPending) {
-            chosen.compute(name, (same, old) -> value.orElse(null));
+            chosen.compute(name, (_, _) -> value.orElse(null));
             if (!isPending) {
-                active.compute(name, (same, old) -> value.orElse(null));
+                active.compute(name, (_, _) -> value.orElse(null));
             }
         }
 

@@ -78,8 +78,7 @@ final class ModelHistory {
                 Stream.concat(step.before.keySet().stream(), step.after.keySet().stream())
                         .filter(fact -> owners.contains(fact.owner()) && step.changes(fact))
                         .filter(fact -> isEditedBack(fact, number, omitted))
-                        .forEach(fact ->
-                                facts.compute(fact, (same, replayed) -> step.before.get(fact))));
+                        .forEach(fact -> facts.compute(fact, (_, _) -> step.before.get(fact))));
         return facts;
     }
 

@@ -189,8 +189,9 @@ class ProxmoxUpgradeTest {
 
         String finding = object + ": Proxmox VE 9 has retired " + retired;
         assertContains(finding, bench.refusal(removed));
-        assertContains(finding, bench.plan(true, undo -> undo.of(removed)).findings().get(0));
-        assertContains(finding, bench.restoration(path, earlier, false).retiredFindings().get(0));
+        assertContains(finding, bench.plan(true, undo -> undo.of(removed)).findings().getFirst());
+        assertContains(
+                finding, bench.restoration(path, earlier, false).retiredFindings().getFirst());
     }
 
     private void upgrade() {

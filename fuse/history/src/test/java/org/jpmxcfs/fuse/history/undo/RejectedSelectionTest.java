@@ -69,7 +69,7 @@ class RejectedSelectionTest {
 
         assertEquals(List.of(last, first), numbers(report.changes()));
         assertEquals(List.of(ejected), numbers(report.skipped()));
-        assertEquals("vm 102: Proxmox refuses: " + MISSING, report.skipped().get(0).reason());
+        assertEquals("vm 102: Proxmox refuses: " + MISSING, report.skipped().getFirst().reason());
         assertEquals(
                 List.of("/nodes/a/qemu/101/config", "/nodes/a/qemu/103/config"),
                 Files.readAllLines(requests));
@@ -120,7 +120,7 @@ class RejectedSelectionTest {
         assertEquals(replacement, bench.text(guest(101)));
         assertEquals(List.of(created, destroyed), numbers(report.skipped()));
         assertContains(
-                "replaced vm 101, which cannot be restored", report.skipped().get(0).reason());
+                "replaced vm 101, which cannot be restored", report.skipped().getFirst().reason());
         assertEquals(List.of(), report.notes());
     }
 

@@ -189,7 +189,7 @@ class RestorationTest {
         assertEquals(121, words.size());
         assertContains("vm 100: restore to %s: memory 64 -> 512".formatted(time), words.toString());
         List<Change> changes = bench.changes();
-        bench.undo(changes.get(changes.size() - 1).head().number());
+        bench.undo(changes.getLast().head().number());
         assertEquals(after, bench.tree());
     }
 
@@ -203,7 +203,7 @@ class RestorationTest {
                         Optional.of(Moment.after(edit)),
                         Optional.empty(),
                         Optional.of("root"),
-                        any -> true));
+                        _ -> true));
 
         assertContains("memory: 64", bench.text(WEB));
     }

@@ -36,7 +36,7 @@ class SelectionUndoTest {
     private static final String STORAGES = "nfs: nas\n\tcontent images\n";
     private static final String USERS = "user:ben@pve:1:0::::::\n";
     private static final ChangeFilter OF_TOKEN =
-            new ChangeFilter(Optional.empty(), Optional.empty(), Optional.of(TOKEN), path -> true);
+            new ChangeFilter(Optional.empty(), Optional.empty(), Optional.of(TOKEN), _ -> true);
 
     private UndoBench bench;
     private int pid = 50;
@@ -152,7 +152,7 @@ class SelectionUndoTest {
                                         .plan()));
 
         assertEquals(List.of("datacenter.cfg"), report.written());
-        assertContains("token ben@pve!leak", report.skipped().get(0).reason());
+        assertContains("token ben@pve!leak", report.skipped().getFirst().reason());
     }
 
     @Test
@@ -167,7 +167,7 @@ class SelectionUndoTest {
         assertTrue(plan.isEmpty());
         assertContains(
                 "realm sso: the undo restores its earlier secret in client-key",
-                plan.skipped().get(0).reason());
+                plan.skipped().getFirst().reason());
     }
 
     @Test
@@ -265,7 +265,7 @@ class SelectionUndoTest {
         assertTrue(plan.isEmpty());
         assertContains(
                 "user ben@pve and its secret can only be restored together",
-                plan.skipped().get(0).reason());
+                plan.skipped().getFirst().reason());
     }
 
     @Test
@@ -306,7 +306,8 @@ class SelectionUndoTest {
 
         assertTrue(plan.isEmpty());
         assertContains(
-                "pveproxy-ssl.key can only be reverted together", plan.skipped().get(0).reason());
+                "pveproxy-ssl.key can only be reverted together",
+                plan.skipped().getFirst().reason());
         assertContains("the certificate would not match its key", bench.refusal(certificate));
     }
 

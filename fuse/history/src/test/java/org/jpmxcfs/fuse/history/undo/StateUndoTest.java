@@ -90,14 +90,15 @@ class StateUndoTest {
         long change = bench.save(UNKNOWN, "100\n");
         ChangeFilter ofAnna =
                 new ChangeFilter(
-                        Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
+                        Optional.empty(), Optional.empty(), Optional.of("anna@pve"), _ -> true);
 
         UndoPlan all =
                 bench.plan(
                         undo -> undo.ofAll(wholeChanges(ofAnna), SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of("datacenter.cfg"), paths(all.files()));
-        assertTrue(all.notes().get(0).startsWith(UNKNOWN + " is runtime state"), all.toString());
+        assertTrue(
+                all.notes().getFirst().startsWith(UNKNOWN + " is runtime state"), all.toString());
         assertEquals(List.of(UNKNOWN), paths(bench.plan(undo -> undo.of(change)).files()));
     }
 

@@ -171,7 +171,7 @@ final class UndoBench implements AutoCloseable {
 
     private static Map<String, String> textsIn(SharedFiles files) throws IOException {
         Map<String, String> texts = new TreeMap<>();
-        files.contents(List.of(""), path -> true)
+        files.contents(List.of(""), _ -> true)
                 .forEach((path, content) -> texts.put(path, Names.ofBytes(content)));
         return texts;
     }
@@ -236,7 +236,7 @@ final class UndoBench implements AutoCloseable {
 
     /** Undoes all changes after one, as {@code undo --since} does. */
     UndoReport undoAllAfter(long number) throws IOException {
-        return undoAll(ChangeFilter.after(number, path -> true));
+        return undoAll(ChangeFilter.after(number, _ -> true));
     }
 
     UndoReport undoAll(ChangeFilter filter) throws IOException {
@@ -258,7 +258,7 @@ final class UndoBench implements AutoCloseable {
         UndoReport report = carryOut(plan(undo -> undo.of(number)));
         assertTrue(report.done() && !report.written().isEmpty(), report.toString());
         try (HistoryView view = view()) {
-            return view.newest(everything(), 1).get(0).head().number();
+            return view.newest(everything(), 1).getFirst().head().number();
         }
     }
 
@@ -333,7 +333,7 @@ final class UndoBench implements AutoCloseable {
     /** The lines that the history has for its newest change. */
     List<String> newestWords() {
         try (HistoryView view = view()) {
-            return ChangeWords.of(view.newest(everything(), 1).get(0)).stream()
+            return ChangeWords.of(view.newest(everything(), 1).getFirst()).stream()
                     .map(ChangeWords.Line::toString)
                     .toList();
         } catch (IOException e) {

@@ -192,8 +192,7 @@ class UndoModelTest {
         for (Action action : plan.files().actions()) {
             result.compute(
                     action.path(),
-                    (path, old) ->
-                            action.content() == null ? null : Names.ofBytes(action.content()));
+                    (_, _) -> action.content() == null ? null : Names.ofBytes(action.content()));
         }
         return result;
     }

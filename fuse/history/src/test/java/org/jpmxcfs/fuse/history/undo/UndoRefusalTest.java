@@ -73,7 +73,7 @@ class UndoRefusalTest {
                 FaultPlace.of("user.cfg", "line 2"),
                 text,
                 name,
-                path -> true);
+                _ -> true);
     }
 
     @Test
@@ -109,14 +109,14 @@ class UndoRefusalTest {
                             }
                             files.replace(GUEST, Names.toBytes("scsi0: " + DISK + ",size=2G\n"));
                         });
-        ChangeFilter since = ChangeFilter.after(start, path -> true);
+        ChangeFilter since = ChangeFilter.after(start, _ -> true);
 
         assertContains("a disk cannot shrink", bench.refusal(large));
         assertContains(
                 "a disk cannot shrink",
                 bench.plan(undo -> undo.ofAll(wholeChanges(since), SelectionPlan.Retry.NONE).plan())
                         .skipped()
-                        .get(0)
+                        .getFirst()
                         .reason());
     }
 

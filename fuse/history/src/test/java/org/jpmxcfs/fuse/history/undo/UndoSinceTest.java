@@ -143,7 +143,7 @@ class UndoSinceTest {
         UndoReport report = bench.undoAllAfter(start);
 
         assertEquals("memory: 512\n", bench.text(moved));
-        assertContains("was migrated to b", report.skipped().get(0).reason());
+        assertContains("was migrated to b", report.skipped().getFirst().reason());
     }
 
     @Test
@@ -188,12 +188,12 @@ class UndoSinceTest {
                         Optional.of(Moment.after(start)),
                         Optional.empty(),
                         Optional.of("anna@pve"),
-                        any -> true);
+                        _ -> true);
 
         UndoReport report = bench.undoAll(ofAnna);
 
         assertEquals(List.of(), report.written());
-        assertContains("revoked secret", report.skipped().get(0).reason());
+        assertContains("revoked secret", report.skipped().getFirst().reason());
     }
 
     private void deleteBen() throws IOException {
@@ -271,7 +271,7 @@ class UndoSinceTest {
         UndoReport report = bench.undoAll(listing(first, second));
 
         assertEquals(List.of("datacenter.cfg"), report.written());
-        assertContains("memory of vm 101 was changed again", report.skipped().get(0).reason());
+        assertContains("memory of vm 101 was changed again", report.skipped().getFirst().reason());
     }
 
     private static UndoSelection listing(Long... numbers) {
@@ -290,9 +290,7 @@ class UndoSinceTest {
         UndoReport report =
                 bench.undoAll(
                         new UndoSelection(
-                                ChangeFilter.after(start, any -> true),
-                                bench.guest(100),
-                                Set.of()));
+                                ChangeFilter.after(start, _ -> true), bench.guest(100), Set.of()));
 
         assertEquals(List.of(), report.skipped());
         assertEquals(before.get(WEB), bench.text(WEB));
@@ -312,7 +310,7 @@ class UndoSinceTest {
         UndoReport report =
                 bench.undoAll(
                         new UndoSelection(
-                                ChangeFilter.after(start, any -> true),
+                                ChangeFilter.after(start, _ -> true),
                                 new Subject.OfPath("firewall"),
                                 Set.of()));
 

@@ -156,7 +156,7 @@ class ChangeBoundsTest {
                 older.run("UPDATE state SET settings = 'one without that secret'");
             }
 
-            assertFalse(story.changesAfter(0).get(0).toString().contains("hunter2"));
+            assertFalse(story.changesAfter(0).getFirst().toString().contains("hunter2"));
         }
     }
 

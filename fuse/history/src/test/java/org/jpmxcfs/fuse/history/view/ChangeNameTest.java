@@ -47,7 +47,7 @@ class ChangeNameTest {
                 ClusterStory absent = new ClusterStory(dir.resolve("absent"))) {
             writer.save(OPTIONS, "keyboard: de\n");
             absent.cutOff().save(OPTIONS, "keyboard: de\n").takeOver();
-            ChangeName missed = names(writer).get(0);
+            ChangeName missed = names(writer).getFirst();
 
             try (HistoryView view = absent.view()) {
                 assertThrows(UserException.class, () -> view.numberOf(missed));
@@ -66,7 +66,7 @@ class ChangeNameTest {
 
             try (HistoryView view = story.view()) {
                 assertEquals(last, view.numberOf(before.get(before.size() - 2)));
-                assertEquals(last, view.numberOf(before.get(before.size() - 1)));
+                assertEquals(last, view.numberOf(before.getLast()));
             }
         }
     }

@@ -107,6 +107,6 @@ class CleanupsTest {
     }
 
     private String newestName() throws IOException {
-        return story.changesAfter(story.lastIndex() - 1).get(0).head().label();
+        return story.changesAfter(story.lastIndex() - 1).getFirst().head().label();
     }
 }

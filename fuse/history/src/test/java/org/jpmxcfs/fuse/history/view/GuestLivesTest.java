@@ -68,7 +68,7 @@ class GuestLivesTest {
         story.later(undo(destruction)).save(PATH, WIKI.replace("512", "1024"));
 
         try (HistoryView view = story.view()) {
-            GuestLife wiki = view.guests().withId(200).get(0);
+            GuestLife wiki = view.guests().withId(200).getFirst();
             assertTrue(view.guests().presentSince(200, created).isPresent());
             assertFalse(wiki.existsAt(destruction));
             assertEquals(
@@ -133,9 +133,7 @@ class GuestLivesTest {
             ViewSchema.create(database);
             ChangeRecorder recorder = new ChangeRecorder(database, 1);
             recorder.recordBase(
-                    List.of(parser ->
-                            List.of(step(PATH, "", WIKI), step(second, "", "cores: 1\n"))),
-                    1);
+                    List.of(_ -> List.of(step(PATH, "", WIKI), step(second, "", "cores: 1\n"))), 1);
             List<FileStep> steps =
                     List.of(
                             step(second, "cores: 1\n", "cores: 2\n"),
@@ -159,11 +157,11 @@ class GuestLivesTest {
                                 new ChangeName(entry.index()),
                                 entry.timeSeconds(),
                                 0,
-                                List.of(parser -> List.of(step)),
+                                List.of(_ -> List.of(step)),
                                 0,
                                 Optional.empty(),
                                 SaveTrace.NONE,
-                                written -> Optional.empty()),
+                                _ -> Optional.empty()),
                         Optional.empty(),
                         OptionalLong.empty());
             }
@@ -260,7 +258,7 @@ class GuestLivesTest {
                             Optional.empty(),
                             Optional.empty(),
                             true);
-            return ChangeWords.of(view.newest(all, 1).get(0)).stream()
+            return ChangeWords.of(view.newest(all, 1).getFirst()).stream()
                     .map(ChangeWords.Line::toString)
                     .toList();
         }

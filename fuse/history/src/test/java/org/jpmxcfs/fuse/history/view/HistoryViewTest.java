@@ -99,7 +99,7 @@ class HistoryViewTest {
 
         assertTrue(
                 refusal.getMessage().contains("no space for a temporary view"), refusal::toString);
-        assertFalse(Files.exists(asked.get(0)));
+        assertFalse(Files.exists(asked.getFirst()));
     }
 
     @Test
@@ -290,7 +290,7 @@ class HistoryViewTest {
 
         assertEquals("ann@pve | vm 105 copy: cloned from 104 on node1\n", told());
         try (HistoryView view = story.view()) {
-            ChangedFile file = view.change(story.lastIndex()).orElseThrow().files().get(0);
+            ChangedFile file = view.change(story.lastIndex()).orElseThrow().files().getFirst();
             assertEquals(2, file.objects().size(), "the guest and its location");
         }
     }
@@ -402,7 +402,7 @@ class HistoryViewTest {
                     blame(view, "103").subList(1, 3));
             assertEquals(
                     List.of("cores bob@pve"),
-                    view.blame(new Subject.OfGuest(view.guests().withId(103).get(0))).stream()
+                    view.blame(new Subject.OfGuest(view.guests().withId(103).getFirst())).stream()
                             .flatMap(one ->
                                     one
                                             .appliedBy()
@@ -612,7 +612,7 @@ class HistoryViewTest {
         assertEquals(password, told(searching("carol").ofKinds(Set.of(ObjectKind.USER))));
         try (HistoryView view = story.view()) {
             String name = view.change(story.lastIndex()).orElseThrow().head().label();
-            Subject guest = new Subject.OfGuest(view.guests().withId(103).get(0));
+            Subject guest = new Subject.OfGuest(view.guests().withId(103).getFirst());
 
             assertEquals("vim | storage vault: password set\n", told(searching(name)));
             assertEquals(
@@ -745,8 +745,8 @@ class HistoryViewTest {
                 .edit(vm("node2", 104), "web\n", "web\nscsi0: nas:vm-104-disk-0,size=8G\n");
 
         try (HistoryView view = story.view()) {
-            Subject db = new Subject.OfGuest(view.guests().withId(103).get(0));
-            Change part = view.newest(ChangeQuery.of(db, sinceStart()), 1).get(0);
+            Subject db = new Subject.OfGuest(view.guests().withId(103).getFirst());
+            Change part = view.newest(ChangeQuery.of(db, sinceStart()), 1).getFirst();
             assertEquals("vm 103 db: scsi1 reassigned to vm 104", ChangeWords.inOneLine(part));
         }
     }
@@ -833,7 +833,7 @@ class HistoryViewTest {
 
     private ChangeFilter sinceStart() {
         return new ChangeFilter(
-                Optional.of(Moment.after(start)), Optional.empty(), none(), path -> true);
+                Optional.of(Moment.after(start)), Optional.empty(), none(), _ -> true);
     }
 
     private String told() throws IOException {

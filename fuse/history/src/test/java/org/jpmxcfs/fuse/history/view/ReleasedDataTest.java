@@ -83,7 +83,7 @@ class ReleasedDataTest {
         recorded += hasApiUsers() ? BY_API_AND_UNDO : "";
         assertEquals(recorded, told());
 
-        try (StoppedNode node = StoppedNode.open(data, notice -> {})) {
+        try (StoppedNode node = StoppedNode.open(data, _ -> {})) {
             byte[] config = "hostname: proxy\nswap: 0\n".getBytes(StandardCharsets.UTF_8);
             node.files().replace("nodes/node1/lxc/200.conf", config);
         }
@@ -115,12 +115,12 @@ class ReleasedDataTest {
         String path = hasApiUsers() ? "datacenter.cfg" : "storage.cfg";
         try (HistoryView view = HistoryView.ofStopped(data, ProgressListener.NONE);
                 OpenPast past = OpenPast.of(data);
-                StoppedNode node = StoppedNode.open(data, notice -> {})) {
+                StoppedNode node = StoppedNode.open(data, _ -> {})) {
             RestorationTarget target = RestorationTarget.of(node.files());
             UndoOptions despiteFindings = new UndoOptions(true);
             UndoPlan plan =
                     new UndoPlanner(view, past, target, ProgressListener.NONE, despiteFindings)
-                            .of(view.newest(ALL, 1).get(0).head().number());
+                            .of(view.newest(ALL, 1).getFirst().head().number());
 
             plan.carryOut(
                     UndoReport.preview(plan), new Author(0, 0, 1, "jpmxcfs"), Optional.empty());

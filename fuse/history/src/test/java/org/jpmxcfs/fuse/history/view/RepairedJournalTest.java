@@ -108,7 +108,7 @@ class RepairedJournalTest {
                 story.wordsAfter(lost.first()));
         try (HistoryView view = story.view()) {
             assertEquals(1, view.coverage().gaps().size());
-            assertFalse(view.coverage().gaps().get(0).resetsVersions());
+            assertFalse(view.coverage().gaps().getFirst().resetsVersions());
         }
     }
 
@@ -195,7 +195,7 @@ class RepairedJournalTest {
                                 List.of(range),
                                 ProgressListener.NONE)
                         .orElseThrow()
-                        .get(0);
+                        .getFirst();
         assertEquals(range.last(), bridge.lastIndex());
         List<Entry> entries = new ArrayList<>();
         for (long index = range.first(); index <= story.lastIndex(); index++) {

@@ -49,7 +49,7 @@ class ReplacedDatabaseTest {
         createGroupAsAlice();
 
         assertEquals(List.of("bob@pve", "alice@pve"), authors());
-        assertEquals(old, heads().get(0));
+        assertEquals(old, heads().getFirst());
     }
 
     @Test
@@ -58,7 +58,7 @@ class ReplacedDatabaseTest {
         story.after(60_000).cutOff().replaceDatabase(backup);
         createGroupAsAlice();
         List<ChangeHead> divided = heads();
-        long newStep = divided.get(divided.size() - 1).firstIndex();
+        long newStep = divided.getLast().firstIndex();
         try (DerivedDatabase bounds = DerivedDatabase.toWrite(story.data.changeBounds())) {
             bounds.run("UPDATE steps SET change = ? WHERE entry = ?", old.firstIndex(), newStep);
         }
@@ -99,7 +99,7 @@ class ReplacedDatabaseTest {
 
     private ChangeHead editAsBob() throws IOException {
         story.later(worker("bob@pve", "update VM 100: -cores 2")).save(GUEST, "cores: 2\n");
-        return heads().get(0);
+        return heads().getFirst();
     }
 
     /** The worker is the one that has served Bob. */

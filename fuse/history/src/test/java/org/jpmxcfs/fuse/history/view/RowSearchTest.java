@@ -63,7 +63,7 @@ class RowSearchTest {
                 String row = row(change, line);
                 if (!line.object().equals("tree")) { // the heading of a state transfer
                     for (String word : row.split(" +", -1)) {
-                        rowsByWord.computeIfAbsent(word, any -> new ArrayList<>()).add(row);
+                        rowsByWord.computeIfAbsent(word, _ -> new ArrayList<>()).add(row);
                     }
                 }
             }
@@ -95,7 +95,7 @@ class RowSearchTest {
         List<String> found = search(words);
 
         assertEquals(1, found.size(), found::toString);
-        assertTrue(found.get(0).contains(what), found::toString);
+        assertTrue(found.getFirst().contains(what), found::toString);
     }
 
     @ParameterizedTest

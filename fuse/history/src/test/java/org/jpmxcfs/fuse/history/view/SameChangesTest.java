@@ -74,9 +74,9 @@ class SameChangesTest {
     @Tag("slow")
     void shouldDivideWhatOnlyUnknownAuthorsHadJoined() throws IOException {
         try (ClusterStory story = new ClusterStory(dir)) {
-            story.save(FILES.get(0), "cores: 1\n").later(Author.UNKNOWN);
-            long locked = story.save(FILES.get(0), "cores: 2\nlock: clone\n").lastIndex();
-            long unlocked = story.save(FILES.get(0), "cores: 3\n").lastIndex();
+            story.save(FILES.getFirst(), "cores: 1\n").later(Author.UNKNOWN);
+            long locked = story.save(FILES.getFirst(), "cores: 2\nlock: clone\n").lastIndex();
+            long unlocked = story.save(FILES.getFirst(), "cores: 3\n").lastIndex();
             int countBefore = changes(story).size();
 
             add(story, report(locked, locked, story.task("ann@pve", "qmclone 100")));
@@ -100,7 +100,7 @@ class SameChangesTest {
 
             add(story, report(saved, saved, QM));
 
-            assertEquals(QM, changes(story).get(0).head().by());
+            assertEquals(QM, changes(story).getFirst().head().by());
         }
     }
 

@@ -90,7 +90,7 @@ class UndoLabelTest {
         assertEquals(
                 List.of("permission / bob@pve: undo of %s: PVEAuditor revoked".formatted(name)),
                 story.wordsAfter(start));
-        assertEquals("ann@pve", story.changesAfter(start).get(0).head().author());
+        assertEquals("ann@pve", story.changesAfter(start).getFirst().head().author());
     }
 
     @Test
@@ -122,7 +122,7 @@ class UndoLabelTest {
         story.by(worker("eve@pve", "")).save(USERS, BOB);
 
         assertEquals(List.of(REVOKED), story.wordsAfter(start));
-        assertEquals("eve@pve", story.changesAfter(start).get(0).head().author());
+        assertEquals("eve@pve", story.changesAfter(start).getFirst().head().author());
     }
 
     @Test
@@ -139,7 +139,7 @@ class UndoLabelTest {
 
     /** Ann's tab announces the undo of the newest change. Returns its name. */
     private String announce(String path, String wanted) throws IOException {
-        ChangeHead undone = story.changesAfter(story.lastIndex() - 1).get(0).head();
+        ChangeHead undone = story.changesAfter(story.lastIndex() - 1).getFirst().head();
         UndoNote note =
                 UndoNote.ofTab(
                         "ann@pve",

@@ -89,7 +89,7 @@ class UndoNoteTest {
                             UNDO,
                             new UndoneChanges(List.of(new ChangeName(1)), 1),
                             List.of(intent),
-                            Optional.of(intent).filter(it -> isRequested));
+                            Optional.of(intent).filter(_ -> isRequested));
             story.later(UNDO.withoutApiUser())
                     .save("priv/jpmxcfs/undo/1-a", Names.ofBytes(StatusJson.bytes(note)));
             long start = story.lastIndex();

@@ -62,12 +62,13 @@ class ViewCostTest {
             assertEquals(
                     "firewall: ipset blocked: member 10.0.15.160 -> 10.0.15.160/31",
                     ChangeWords.inOneLine(last));
-            SettingChange members = last.files().get(0).objects().get(0).settings().get(0);
+            SettingChange members =
+                    last.files().getFirst().objects().getFirst().settings().getFirst();
             assertTrue(members.after().orElseThrow().length() < blockList().length() / 20);
             Change expanded = view.expander(search("10.0.15.160/31")).expand(last);
             assertEquals(
                     Optional.of(members(story.files().get(FIREWALL))),
-                    expanded.files().get(0).objects().get(0).settings().get(0).after());
+                    expanded.files().getFirst().objects().getFirst().settings().getFirst().after());
             List<Blame> lines = view.blame(new Subject.OfPath(FIREWALL));
             assertEquals(MEMBERS, lines.size());
             for (Blame line : lines) {
@@ -121,7 +122,7 @@ class ViewCostTest {
 
         try (HistoryView view = story.view()) {
             Change whole = view.change(story.lastIndex()).orElseThrow();
-            assertEquals(count + " objects", ChangeWords.of(whole).get(0).object());
+            assertEquals(count + " objects", ChangeWords.of(whole).getFirst().object());
             assertEquals(
                     ChangeReader.FILES_WITH_OBJECTS_MAX,
                     whole.files().stream().filter(file -> !file.objects().isEmpty()).count());
@@ -131,17 +132,17 @@ class ViewCostTest {
                     view.expander(all).expand(whole).files().stream()
                             .filter(file -> !file.objects().isEmpty())
                             .count());
-            Subject guest = new Subject.OfGuest(view.guests().withId(lastId).get(0));
+            Subject guest = new Subject.OfGuest(view.guests().withId(lastId).getFirst());
             for (ChangeQuery query :
                     List.of(
                             ChangeQuery.of(guest, ChangeFilter.ALL),
                             ChangeQuery.of(new Subject.OfPath(guest.path()), ChangeFilter.ALL),
                             search("guest" + lastId))) {
-                List<ChangedObject> objects = view.newest(query, 1).get(0).objects();
+                List<ChangedObject> objects = view.newest(query, 1).getFirst().objects();
                 assertEquals(
                         List.of("vm %d guest%d".formatted(lastId, lastId)),
                         objects.stream().map(ChangedObject::label).toList());
-                assertTrue(objects.get(0).has(Event.GuestCreated.class));
+                assertTrue(objects.getFirst().has(Event.GuestCreated.class));
             }
         }
     }
@@ -202,7 +203,7 @@ class ViewCostTest {
 
     private static List<String> rows(HistoryView view, String sql) throws IOException {
         return ClusterStory.query(view, sql, OptionalLong.empty()).stream()
-                .map(row -> row.get(0))
+                .map(row -> row.getFirst())
                 .toList();
     }
 }

@@ -185,7 +185,8 @@ class ViewKeeperTest {
             assertFalse(settings.get(0).setBy().isPresent(), "cores are older than the history");
             assertEquals(story.lastIndex(), settings.get(1).setBy().orElseThrow().number());
             assertTrue(
-                    view.guests().withId(103).get(0).firstIndex() < base, "it was not built again");
+                    view.guests().withId(103).getFirst().firstIndex() < base,
+                    "it was not built again");
         }
     }
 

@@ -99,9 +99,7 @@ public final class ObjectsTarget implements FuzzTarget {
                     FileReversal.of(versions);
                 } else {
                     GuestReversal.of(
-                            versions,
-                            VolumeFacts.of(volume -> false, Set.of()),
-                            EditOrigins.PROXMOX);
+                            versions, VolumeFacts.of(_ -> false, Set.of()), EditOrigins.PROXMOX);
                 }
             } catch (ConflictException | RefusedException refused) {
                 // The user is told what is in the way.

@@ -119,7 +119,7 @@ final class CachingKernel extends FuseDevice {
                         == 0) {
             synchronized (this) {
                 Dentry moved = names.remove(from);
-                names.compute(to, (name, replaced) -> moved);
+                names.compute(to, (_, _) -> moved);
                 invalidate(node);
             }
         }
@@ -156,7 +156,7 @@ final class CachingKernel extends FuseDevice {
 
     private synchronized long storeEntry(String name, Answer answer) {
         long node = answer.bytes.getLong(NODE);
-        inodes.computeIfAbsent(node, id -> new Inode()).lookups++;
+        inodes.computeIfAbsent(node, _ -> new Inode()).lookups++;
         store(node, answer, STATUS_SECONDS, ENTRY_SIZE);
         boolean isCached = answer.bytes.getLong(NAME_SECONDS) > 0;
         names.put(name, new Dentry(node, isCached ? answer.asked : 0));

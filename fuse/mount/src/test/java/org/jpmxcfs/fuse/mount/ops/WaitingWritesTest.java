@@ -31,7 +31,7 @@ class WaitingWritesTest {
     @BeforeEach
     void stall() {
         for (int i = 0; i < ADMITTED; i++) {
-            var unused = start(LARGE);
+            var _ = start(LARGE);
         }
         begun.clear();
     }
@@ -69,7 +69,7 @@ class WaitingWritesTest {
 
     @Test
     void shouldLetSmallerWritesPassLargerOnes() throws InterruptedException {
-        var unused = List.of(start(LARGE), start(LARGE / 2));
+        var _ = List.of(start(LARGE), start(LARGE / 2));
         assertEquals(100, writes.run(100, Assertions::fail, () -> 100));
 
         engine.release();

@@ -149,8 +149,7 @@ class RequestMatchingTest {
             lastSaveMillis = unseenCount == unseen.size() ? lastSaveMillis : now;
             boolean isNamed =
                     !matches.isEmpty()
-                            && matches.get(matches.size() - 1).lastIndex()
-                                    == saves.size() - unseen.size() - 1;
+                            && matches.getLast().lastIndex() == saves.size() - unseen.size() - 1;
             if ((isNamed || now - lastSaveMillis > 15_000) && !unseen.isEmpty()) { // skip the pause
                 now += Math.max(0, unseen.peek().millis - now - 1_000) / LOOK_MILLIS * LOOK_MILLIS;
             }

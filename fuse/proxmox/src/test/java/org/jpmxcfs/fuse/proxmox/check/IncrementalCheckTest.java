@@ -162,7 +162,7 @@ class IncrementalCheckTest {
                                 + ", line 500002: cores is defined twice, and Proxmox keeps only the last",
                         GUEST + ": has 499900 more findings of this kind"),
                 lines.subList(FaultList.PER_FILE_MAX, FaultList.PER_FILE_MAX + 2));
-        assertEquals("jobs.cfg: has 1 more finding of this kind", lines.get(lines.size() - 1));
+        assertEquals("jobs.cfg: has 1 more finding of this kind", lines.getLast());
     }
 
     @Test
@@ -196,7 +196,7 @@ class IncrementalCheckTest {
                 Proxy.newProxyInstance(
                         getClass().getClassLoader(),
                         new Class<?>[] {SharedFiles.class},
-                        (proxy, method, arguments) -> {
+                        (_, method, arguments) -> {
                             if (method.getName().startsWith("read")) {
                                 read.add((String) arguments[0]);
                             }

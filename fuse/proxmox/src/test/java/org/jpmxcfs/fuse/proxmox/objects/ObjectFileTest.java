@@ -154,7 +154,7 @@ class ObjectFileTest {
         ObjectFile granting = read("user.cfg", "pool:lab::100:local:vnet/z/b/*,vnet/z/a:\n");
 
         assertEquals(List.of(), old.changesTo(read("user.cfg", "pool:lab::100:local::\n")));
-        ObjectChange change = old.changesTo(granting).get(0);
+        ObjectChange change = old.changesTo(granting).getFirst();
         assertEquals(
                 List.of("vnet/z/a", "vnet/z/b/*"), change.setting("network").orElseThrow().added());
         assertTrue(
@@ -208,10 +208,10 @@ class ObjectFileTest {
         List<ObjectChange> changes = read("storage.cfg").changesTo(read("storage.cfg", later));
 
         assertEquals(List.of(NAS), changes.stream().map(ObjectChange::key).toList());
-        assertEquals(Effect.CHANGED, changes.get(0).effect());
-        assertEquals(List.of("node3"), changes.get(0).setting("nodes").orElseThrow().added());
-        assertEquals(List.of("node2"), changes.get(0).setting("nodes").orElseThrow().removed());
-        assertEquals(Optional.empty(), changes.get(0).setting("server"));
+        assertEquals(Effect.CHANGED, changes.getFirst().effect());
+        assertEquals(List.of("node3"), changes.getFirst().setting("nodes").orElseThrow().added());
+        assertEquals(List.of("node2"), changes.getFirst().setting("nodes").orElseThrow().removed());
+        assertEquals(Optional.empty(), changes.getFirst().setting("server"));
     }
 
     @Test

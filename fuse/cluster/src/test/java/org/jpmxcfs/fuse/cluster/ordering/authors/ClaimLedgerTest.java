@@ -183,10 +183,10 @@ class ClaimLedgerTest {
         }
         StatusEntries entries = new StatusEntries("node1", () -> 0);
         List<Long> sentNanos = new CopyOnWriteArrayList<>();
-        entries.publishTo((key, value) -> sentNanos.add(System.nanoTime()));
+        entries.publishTo((_, _) -> sentNanos.add(System.nanoTime()));
 
         // when each report is followed by a change
-        try (AuthorExchange exchange = new AuthorExchange(one.ledger, late -> {})) {
+        try (AuthorExchange exchange = new AuthorExchange(one.ledger, _ -> {})) {
             exchange.start(new ReportStore.OfDaemon(entries));
             for (int count = 1; count <= 6; count++) {
                 int sent = count;
@@ -242,7 +242,7 @@ class ClaimLedgerTest {
         assertEquals(State.SILENT, two.ledger.stateOf(1));
         assertEquals(List.of(), two.ledger.awaitedNodes());
 
-        assertEquals(ALICE, two.read(one).get(0).by());
+        assertEquals(ALICE, two.read(one).getFirst().by());
         assertEquals(State.REPORTING, two.ledger.stateOf(1));
 
         two.ledger.receive(1, Optional.of(one.ledger.takeReport(false)));
@@ -253,7 +253,7 @@ class ClaimLedgerTest {
     void shouldKeepItsClaimsAcrossARestartAndPublishThemAgainIfTheyAreLost() throws Exception {
         // given
         StatusEntries entries = new StatusEntries("node1", () -> 0);
-        try (AuthorExchange first = new AuthorExchange(one.ledger, late -> {})) {
+        try (AuthorExchange first = new AuthorExchange(one.ledger, _ -> {})) {
             entries.set(ReportStore.PERIODS_KEY, Names.toBytes("covers 0-9@1"));
             first.start(new ReportStore.OfDaemon(entries));
             one.save(ALICE, "user.cfg", "a");
@@ -265,7 +265,7 @@ class ClaimLedgerTest {
         // when
         one.restart();
         one.save(BOB, "user.cfg", "b");
-        try (AuthorExchange second = new AuthorExchange(one.ledger, late -> {})) {
+        try (AuthorExchange second = new AuthorExchange(one.ledger, _ -> {})) {
             second.start(new ReportStore.OfDaemon(entries));
             awaitClaims(entries, 6);
             entries.set(AuthorReport.KEY, new byte[0]);
@@ -290,9 +290,9 @@ class ClaimLedgerTest {
             exchange.start(new ReportStore.OfDaemon(entries));
 
             Until.holds("named", () -> named.equals(List.of(BOB)));
-            List<String> remarks = exchange.status(node -> true).orElseThrow().remarks();
+            List<String> remarks = exchange.status(_ -> true).orElseThrow().remarks();
             assertEquals(1, remarks.size());
-            assertTrue(remarks.get(0).startsWith("no observer of this version runs on node1,"));
+            assertTrue(remarks.getFirst().startsWith("no observer of this version runs on node1,"));
         }
     }
 
@@ -304,7 +304,7 @@ class ClaimLedgerTest {
         StatusEntries entries = new StatusEntries("node3", () -> 0);
         entries.receive("node1", AuthorReport.KEY, one.report().encode());
 
-        try (AuthorExchange exchange = new AuthorExchange(three.ledger, late -> {})) {
+        try (AuthorExchange exchange = new AuthorExchange(three.ledger, _ -> {})) {
             exchange.start(new ReportStore.OfDaemon(entries));
 
             assertEquals(
@@ -316,7 +316,7 @@ class ClaimLedgerTest {
     @Test
     void shouldReadOnlyTheReportThatHasChanged() throws Exception {
         StatusEntries entries = new StatusEntries("node3", () -> 0);
-        try (AuthorExchange exchange = new AuthorExchange(three.ledger, late -> {})) {
+        try (AuthorExchange exchange = new AuthorExchange(three.ledger, _ -> {})) {
             // given that the first round has read all reports
             exchange.start(new ReportStore.OfDaemon(entries));
             awaitClaims(entries, 0);

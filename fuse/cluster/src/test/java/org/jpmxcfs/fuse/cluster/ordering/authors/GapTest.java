@@ -95,8 +95,8 @@ class GapTest {
 
         // then
         assertEquals(1, parts.size());
-        assertEquals(Author.UNKNOWN, parts.get(0).by());
-        assertEquals(List.of("alice@pve", "bob@pve"), parts.get(0).names());
+        assertEquals(Author.UNKNOWN, parts.getFirst().by());
+        assertEquals(List.of("alice@pve", "bob@pve"), parts.getFirst().names());
         assertTrue(TreeDifference.of(three.tree(), one.tree()).isEmpty());
     }
 
@@ -110,7 +110,7 @@ class GapTest {
         one.logRequest(1, one.stored.lastIndex(), ALICE);
 
         assertTrue(gap.isExplainedBy(reports()));
-        assertEquals(ALICE, gap.parts(reports()).get(0).by());
+        assertEquals(ALICE, gap.parts(reports()).getFirst().by());
     }
 
     @Test

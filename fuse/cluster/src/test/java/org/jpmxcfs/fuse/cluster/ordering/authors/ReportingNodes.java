@@ -92,7 +92,7 @@ final class ReportingNodes implements AutoCloseable {
             all.add(new Node(id, directory));
             conf.append("node {\n name: node%d\n nodeid: %1$d\n}\n".formatted(id));
         }
-        all.get(0).save(Author.UNKNOWN, "corosync.conf", conf.toString());
+        all.getFirst().save(Author.UNKNOWN, "corosync.conf", conf.toString());
         all.forEach(Node::restart);
     }
 

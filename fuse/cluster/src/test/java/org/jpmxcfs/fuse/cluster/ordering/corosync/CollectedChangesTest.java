@@ -95,8 +95,8 @@ class CollectedChangesTest {
             List<String> results = new ArrayList<>();
             followed.applyAll(
                     changes,
-                    change -> Author.UNKNOWN,
-                    (change, applied) -> {
+                    _ -> Author.UNKNOWN,
+                    (_, applied) -> {
                         boolean isDone = applied.outcome().isDone();
                         boolean diverges =
                                 applied.divergence() == FollowedTree.Divergence.STRUCTURE;

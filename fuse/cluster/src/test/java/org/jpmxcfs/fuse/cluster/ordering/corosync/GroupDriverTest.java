@@ -26,13 +26,13 @@ class GroupDriverTest {
     void shouldProcessTheFollowUpsOfAStepInTheirOrderBeforeOtherInputs() {
         // given
         Consumer<StatusGroup> first =
-                group -> {
+                _ -> {
                     processed.add("first");
                     driver.processNext(noting("follow-up of first"));
                 };
 
         // when
-        driver.process(group -> {
+        driver.process(_ -> {
             driver.process(noting("waiting"));
             driver.processNext(first);
             driver.processNext(noting("second"));
@@ -43,6 +43,6 @@ class GroupDriverTest {
     }
 
     private Consumer<StatusGroup> noting(String name) {
-        return group -> processed.add(name);
+        return _ -> processed.add(name);
     }
 }

@@ -108,7 +108,7 @@ class MixedVersionsTest {
     void shouldApplyNothingAfterARefusedRenameThatWaitedForASynchronisation() throws Exception {
         // given
         start(Rules.OLD, "jp");
-        OwnNode own = group.ownNodes.get(0);
+        OwnNode own = group.ownNodes.getFirst();
         Node peer = group.nodes.get(1);
         List.of("a", "a/x", "b").forEach(path -> peer.submit(FileChange.makeDirectory(path)));
         group.drain();
@@ -141,20 +141,20 @@ class MixedVersionsTest {
         }
 
         assertEquals(0, leaveCount(), "seed " + TestSeed.get());
-        assertTrue(group.nodes.get(0).rows().get(0).version() > ROUNDS);
+        assertTrue(group.nodes.getFirst().rows().getFirst().version() > ROUNDS);
     }
 
     @Test
     void shouldAcknowledgeARequestWithoutMessages() throws Exception {
         start(Rules.NEW, "j");
 
-        assertTrue(group.ownNodes.get(0).driver.submit(List.of(), Author.UNKNOWN).isDone());
+        assertTrue(group.ownNodes.getFirst().driver.submit(List.of(), Author.UNKNOWN).isDone());
     }
 
     @Test
     void shouldNotRejoinAGroupWithoutOtherMembers() throws Exception {
         start(Rules.NEW, "j");
-        Node node = group.nodes.get(0);
+        Node node = group.nodes.getFirst();
         List.of("a", "a/x", "b").forEach(path -> node.submit(FileChange.makeDirectory(path)));
 
         node.submit(FileChange.rename("a", "b"));
@@ -192,7 +192,7 @@ class MixedVersionsTest {
 
     private void assertConverged(String what) {
         for (Node node : group.nodes) {
-            assertArrayEquals(group.nodes.get(0).checksum(), node.checksum(), what);
+            assertArrayEquals(group.nodes.getFirst().checksum(), node.checksum(), what);
             assertTrue(names(node).containsAll(acknowledged), what);
         }
         for (OwnNode node : group.ownNodes) {

@@ -158,7 +158,7 @@ final class SimulatedGroup implements AutoCloseable {
             @Override
             void send(Stream<byte[]> messages, long token) {
                 try (messages) {
-                    messages.filter(message -> isListening).forEach(OwnNode.this::multicast);
+                    messages.filter(_ -> isListening).forEach(OwnNode.this::multicast);
                 }
             }
 

@@ -26,7 +26,7 @@ class LeaderMoveTest {
         RefusedException refused =
                 assertThrows(
                         RefusedException.class,
-                        () -> LeaderMove.requirePossible(status(leader, isVoter), id -> isLinked));
+                        () -> LeaderMove.requirePossible(status(leader, isVoter), _ -> isLinked));
 
         assertEquals(reason, refused.reason());
     }

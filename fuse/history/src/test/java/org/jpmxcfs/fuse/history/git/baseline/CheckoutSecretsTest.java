@@ -96,7 +96,7 @@ class CheckoutSecretsTest {
         clone.pull();
 
         assertEquals(02770, modeOf(clone.directory));
-        assertTrue(clone.notes.get(0).contains("closed to other users"), clone.notes::toString);
+        assertTrue(clone.notes.getFirst().contains("closed to other users"), clone.notes::toString);
     }
 
     @Test

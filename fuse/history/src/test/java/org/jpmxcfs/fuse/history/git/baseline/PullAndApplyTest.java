@@ -405,7 +405,8 @@ class PullAndApplyTest {
     @Test
     void shouldKeepTheNewestRecordOfEachFileAndFewOthers() throws IOException {
         applyCommit("xx\n");
-        String record = "priv/jpmxcfs/applied/" + node.files().list("priv/jpmxcfs/applied").get(0);
+        String record =
+                "priv/jpmxcfs/applied/" + node.files().list("priv/jpmxcfs/applied").getFirst();
         for (int number = 1; number <= 120; number++) {
             String older = inTree(record).replaceFirst("\\d+", Integer.toString(number));
             save(

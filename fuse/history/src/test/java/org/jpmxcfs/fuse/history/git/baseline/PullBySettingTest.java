@@ -216,7 +216,7 @@ class PullBySettingTest {
                                 node.files(),
                                 Clone.statesOf(node),
                                 false,
-                                note -> {})
+                                _ -> {})
                         .toWrite();
 
         String message =

@@ -107,7 +107,7 @@ class PlanWriterTest {
 
         assertEquals(
                 Optional.of("vm 103: Proxmox refuses: " + reason + "; " + remedy),
-                plan.carryOut(plan.actions(), done -> {}));
+                plan.carryOut(plan.actions(), _ -> {}));
     }
 
     @Test
@@ -161,7 +161,7 @@ class PlanWriterTest {
         plan = RestorationPlan.of(removed, target, false);
         Files.writeString(status, "{\"status\":\"running\"}");
 
-        String trouble = plan.carryOut(plan.actions().get(0)).orElseThrow();
+        String trouble = plan.carryOut(plan.actions().getFirst()).orElseThrow();
 
         assertTrue(trouble.startsWith("vm 103 is running"), trouble);
         assertTrue(Files.exists(guest));
@@ -201,7 +201,7 @@ class PlanWriterTest {
                 RestorationPlan.of(
                         new TreeMap<>(Map.of(GUEST, Files.readAllBytes(left))), target, false);
 
-        String trouble = plan.carryOut(plan.actions().get(0)).orElse("");
+        String trouble = plan.carryOut(plan.actions().getFirst()).orElse("");
 
         assertEquals(isSent ? wanted : present, Files.readString(guest));
         assertTrue(isSent ? trouble.isEmpty() : trouble.contains("on that node"), trouble);
@@ -280,7 +280,7 @@ class PlanWriterTest {
                         target,
                         false);
 
-        String trouble = plan.carryOut(plan.actions(), done -> {}).orElseThrow();
+        String trouble = plan.carryOut(plan.actions(), _ -> {}).orElseThrow();
 
         assertEquals("cores: 4\nname: other\n", Files.readString(guest));
         assertTrue(trouble.endsWith("to 1 file were rolled back"), trouble);
@@ -308,7 +308,7 @@ class PlanWriterTest {
                                         .formatted(other, jobs)),
                         false);
 
-        String trouble = plan.carryOut(plan.actions(), done -> {}).orElseThrow();
+        String trouble = plan.carryOut(plan.actions(), _ -> {}).orElseThrow();
 
         assertTrue(trouble.contains("did not set pool of job j"), trouble);
         assertEquals(
@@ -351,7 +351,7 @@ class PlanWriterTest {
         SortedMap<String, byte[]> files =
                 new TreeMap<>(Map.of(GUEST, Names.toBytes(wanted), "datacenter.cfg", new byte[1]));
         plan = RestorationPlan.of(files, target, false);
-        return plan.carryOut(plan.actions(), done -> {});
+        return plan.carryOut(plan.actions(), _ -> {});
     }
 
     private List<String> arguments() throws IOException {

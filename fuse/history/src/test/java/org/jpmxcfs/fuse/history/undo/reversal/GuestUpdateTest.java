@@ -32,7 +32,7 @@ class GuestUpdateTest {
                 List.of(
                         Map.of("revert", "memory"),
                         Map.of("cores", "2", "delete", "balloon,onboot")),
-                update.parameters(change -> true));
+                update.parameters(_ -> true));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -60,7 +60,7 @@ class GuestUpdateTest {
             String what, String present, String wanted, String requests) {
         GuestUpdate update = new GuestUpdate(PATH, guest(present), guest(wanted));
 
-        assertEquals(requests, update.parameters(change -> true).toString(), what);
+        assertEquals(requests, update.parameters(_ -> true).toString(), what);
     }
 
     @ParameterizedTest(name = "{0}")
