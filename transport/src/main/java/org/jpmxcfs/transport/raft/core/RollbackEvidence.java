@@ -25,20 +25,35 @@ record RollbackEvidence(RecoveryDoubt recoveryDoubt, Follower follower, Leader l
     }
 
     private boolean isIn(int from, Message message) {
-        if (message instanceof Message.Reminder reminder) {
-            return reminder.incarnation() == recoveryDoubt.incarnation()
-                    && follower.hasForgotten(reminder.term(), reminder.index());
-        } else if (message instanceof Message.Append append) {
-            return hasForgottenEntryOf(append);
-        } else if (message instanceof Message.AppendReply reply) {
-            return reply.accepted()
-                    && leader.hasForgotten(reply.term(), reply.index())
-                    && leader.isFollowedBy(from, reply.incarnation());
-        } else if (message instanceof Message.HeartbeatReply reply) {
-            return leader.hasForgotten(reply.term(), reply.index())
-                    && leader.isFollowedBy(from, reply.incarnation());
-        }
-        return false;
+        return switch (message) {
+            case Message.Append append -> hasForgottenEntryOf(append);
+            case Message.AppendReply reply ->
+                    reply.accepted()
+                            && leader.hasForgotten(reply.term(), reply.index())
+                            && leader.isFollowedBy(from, reply.incarnation());
+            case Message.HeartbeatReply reply ->
+                    leader.hasForgotten(reply.term(), reply.index())
+                            && leader.isFollowedBy(from, reply.incarnation());
+            case Message.Reminder(long term, long incarnation, long index) ->
+                    incarnation == recoveryDoubt.incarnation()
+                            && follower.hasForgotten(term, index);
+            case Message.Committed _,
+                    Message.Forward _,
+                    Message.Heartbeat _,
+                    Message.SnapshotChunk _,
+                    Message.SnapshotReply _,
+                    Message.VoteRequest _,
+                    Message.VoteReply _,
+                    Message.CampaignNow _,
+                    Message.AppliedQuery _,
+                    Message.AppliedReply _,
+                    Message.RelayQuery _,
+                    Message.RelayReply _,
+                    Message.SyncQuery _,
+                    Message.SyncReply _,
+                    Message.Stopped _ ->
+                    false;
+        };
     }
 
     private boolean hasForgottenEntryOf(Message.Append append) {
