@@ -234,30 +234,25 @@ final class EventWords {
 
     /** Says only what happened to the file. */
     private Phrase lookalike(Event.Lookalike event) {
-        Event operation = event.operation();
-        if (operation instanceof Event.Migrated move) {
-            return Phrase.of("file moved " + move.from() + " -> " + move.to());
-        } else if (operation instanceof Event.Destroyed) {
-            return Phrase.of("file deleted");
-        } else if (operation instanceof Event.SnapshotTaken snapshot) {
-            return Phrase.of("section [" + snapshot.name() + "] added");
-        } else if (operation instanceof Event.SnapshotDeleted snapshot) {
-            return Phrase.of("section [" + snapshot.name() + "] removed");
-        } else if (operation instanceof Event.RolledBack rollback) {
-            return Phrase.of("parent set to " + rollback.snapshot().orElseThrow());
-        } else if (operation instanceof Event.MadeTemplate) {
-            return Phrase.of("template set to 1");
-        } else if (operation instanceof Event.DiskResized disk) {
-            return Phrase.of(
-                    "%s size %s -> %s"
-                            .formatted(
-                                    disk.after().setting(),
-                                    size(disk.before()),
-                                    size(disk.after())));
-        }
-        return object.sections().isEmpty()
-                ? phrase(FileEvents.eventOf(object.file()))
-                : Phrase.of(allSettings());
+        return switch (event.operation()) {
+            case Event.Migrated(String from, String to) ->
+                    Phrase.of("file moved " + from + " -> " + to);
+            case Event.Destroyed _ -> Phrase.of("file deleted");
+            case Event.SnapshotTaken(String name) -> Phrase.of("section [" + name + "] added");
+            case Event.SnapshotDeleted(String name) -> Phrase.of("section [" + name + "] removed");
+            case Event.RolledBack(Optional<String> snapshot) ->
+                    Phrase.of("parent set to " + snapshot.orElseThrow());
+            case Event.MadeTemplate _ -> Phrase.of("template set to 1");
+            case Event.DiskResized(Disk before, Disk after) ->
+                    Phrase.of(
+                            "%s size %s -> %s"
+                                    .formatted(after.setting(), size(before), size(after)));
+            // The plain description of an edit is true for any operation.
+            default ->
+                    object.sections().isEmpty()
+                            ? phrase(FileEvents.eventOf(object.file()))
+                            : Phrase.of(allSettings());
+        };
     }
 
     private Phrase pendingSet(Event.PendingSet event) {

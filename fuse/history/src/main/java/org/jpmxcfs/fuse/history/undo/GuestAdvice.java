@@ -88,20 +88,18 @@ final class GuestAdvice {
         if (!object.file().isOfGuest()) {
             throw verdict.refusal();
         }
-        if (event instanceof Event.Migrated migration) {
-            if (!FileUndo.movesBack(head, object.file(), draft, context.target())) {
-                migrateBack(present(object.file()), migration);
+        switch (event) {
+            case Event.Migrated migration -> {
+                if (!FileUndo.movesBack(head, object.file(), draft, context.target())) {
+                    migrateBack(present(object.file()), migration);
+                }
             }
-        } else if (event instanceof Event.SnapshotTaken snapshot) {
-            deleteSnapshot(present(object.file()), snapshot.name());
-        } else if (event instanceof Event.DiskReplaced exchange) {
-            exchangeBack(exchange.from(), exchange.to());
-        } else if (event instanceof Event.DiskMoved move) {
-            throw moveBack(present(object.file()), move.from(), move.to());
-        } else if (event instanceof Event.DiskReassigned reassignment) {
-            throw giveBack(reassignment);
-        } else {
-            throw verdict.refusal();
+            case Event.SnapshotTaken(String name) -> deleteSnapshot(present(object.file()), name);
+            case Event.DiskReplaced(Disk from, Disk to) -> exchangeBack(from, to);
+            case Event.DiskMoved(Disk from, Disk to, _) ->
+                    throw moveBack(present(object.file()), from, to);
+            case Event.DiskReassigned reassignment -> throw giveBack(reassignment);
+            default -> throw verdict.refusal(); // no command is known
         }
     }
 
