@@ -162,17 +162,7 @@ public record Redaction(
 
     public boolean isIn(Entry entry) {
         return switch (entry.mutation()) {
-            case Mutation.Write write -> {
-                if (texts == null) { // an older version has not checked that seconds tell writes
-                    // apart
-                    yield writes.contains(Write.of(entry, write));
-                }
-                Write stored = Write.of(entry, write).comparedWith(entry);
-                yield writes.stream()
-                        .filter(one ->
-                                one.length() == stored.length()) // most differ, and it is fast
-                        .anyMatch(one -> one.comparedWith(entry).equals(stored));
-            }
+            case Mutation.Write write -> hasWrite(entry, Write.of(entry, write));
             case Transfer.Row row -> files.contains(new FileVersion(row.inode(), row.version()));
             case Mutation.Create _,
                     Mutation.Rename _,
@@ -191,6 +181,16 @@ public record Redaction(
                     Transfer.Committed _ ->
                     false;
         };
+    }
+
+    private boolean hasWrite(Entry entry, Write write) {
+        if (texts == null) { // an older version has not checked that seconds tell writes apart
+            return writes.contains(write);
+        }
+        Write stored = write.comparedWith(entry);
+        return writes.stream()
+                .filter(one -> one.length() == stored.length()) // most differ, and it is fast
+                .anyMatch(one -> one.comparedWith(entry).equals(stored));
     }
 
     boolean isInVersion(long version) {
