@@ -72,6 +72,7 @@ choose_tests() {
         if [[ $last =~ ^(-pl|--projects)$ || $word =~ ^(-pl|--projects)= ]]; then
             word=$(sed -E "s#(^|[=,])(fuse|(org.jpmxcfs)?:jpmxcfs-fuse)(,|\$)#\1$modules\4#" <<<"$word")
         fi
+        [[ $last != --long || $word == -* ]] || word=--long=$word
         last=$word
         case $word in
             --all) tests=whole for_maven+=(-Pall) ;;

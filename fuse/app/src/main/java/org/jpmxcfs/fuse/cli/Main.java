@@ -167,13 +167,15 @@ public final class Main implements CommandHost.Program {
             name = "test",
             description = {
                 "Run the tests, in a checkout of the sources only.",
-                "Without --all: the quick unit tests, and on real mounts a crash, a restore, a cluster of"
-                        + " three and the commands of README.",
-                "-Plong runs the nightly tests instead. -Dtest=NAME or -Dit.test=NAME runs only that"
-                        + " test, and -Drepeat=N runs it N times.",
+                "Without an option: the quick unit tests, and on real mounts a kill, a cluster of three and the commands of README.",
+                "-Dtest=NAME or -Dit.test=NAME runs only that test, and -Drepeat=N runs it N times.",
                 "Tests that lack root, /dev/fuse or a tool are skipped, and listed at the end."
             },
-            footer = {"  fuse/bin/jpmxcfs test", "  fuse/bin/jpmxcfs test --all -pl log -am"})
+            footer = {
+                "  fuse/bin/jpmxcfs test",
+                "  fuse/bin/jpmxcfs test --all -pl log -am",
+                "  fuse/bin/jpmxcfs test --long=raft"
+            })
     void test(
             @Option(
                             names = "--all",
@@ -181,6 +183,13 @@ public final class Main implements CommandHost.Program {
                                     "Also run the slow tests: Corosync, booted systems, full disks, power"
                                             + " cuts, simulations, the manual and the format.")
                     boolean isWhole,
+            @Option(
+                            names = "--long",
+                            arity = "0..1",
+                            paramLabel = "SUBJECT",
+                            description =
+                                    "Run the nightly tests instead, or those of one subject, such as storage, raft or history.")
+                    String subject,
             @Parameters(
                             paramLabel = "OPTION",
                             arity = "0..*",
