@@ -73,8 +73,14 @@
     <!-- Tags of the tests named *IT that run, or empty for all; and tags of those that do not run. -->
     <it.groups>short</it.groups>
     <it.excluded>long,timed</it.excluded>
-    <!-- Lowers the rounds of random tests. -->
-    <test.jvm.rounds>-Dsimulation.seeds=100</test.jvm.rounds>
+    <!-- Lowers the rounds of random tests. They have all their rounds in the long tier, and if they are named. -->
+    <test.jvm.rounds>
+      -Darchive.damages=2 -Darchive.histories=1 -Dbridge.histories=15 -Dcheck.changes=400 -Dcorosync.rounds=15
+      -Dgap.seeds=1 -Dgit.rounds=1 -Djournal.kills=2 -Drecovery.seeds=20 -Dredaction.histories=1 -Dsimulation.seeds=100
+      -Dundo.histories=4 -Dview.histories=1
+    </test.jvm.rounds>
+    <!-- The quick tier needs neither the Debian package nor archives of classes, and has one way to write the journal. -->
+    <is.quick>true</is.quick>
     <!-- Timeouts of a unit test, of a test named *IT, and of the preparation of the latter, which may download a system. -->
     <test.timeout>5m</test.timeout>
     <it.timeout>5m</it.timeout>
@@ -592,12 +598,10 @@
       <properties>
         <test.excluded/>
         <it.groups/>
-        <test.jvm.rounds/>
+        <is.quick>false</is.quick>
         <test.timeout>20m</test.timeout>
         <it.timeout>20m</it.timeout>
         <it.preparation.timeout>60m</it.preparation.timeout>
-        <!-- Slow tests often wait. -->
-        <test.forks>3</test.forks>
       </properties>
     </profile>
     <!-- The nightly tier: only the tests that have the annotation LongTest. -->
@@ -608,6 +612,7 @@
         <test.tier.excluded>!long</test.tier.excluded>
         <test.jvm.rounds/>
         <test.timeout>20m</test.timeout>
+        <is.quick>false</is.quick>
         <it.groups>long</it.groups>
         <it.excluded/>
         <it.timeout>20m</it.timeout>
@@ -624,7 +629,8 @@
       </activation>
       <properties>
         <test.excluded/>
-        <test.tier.excluded/>
+        <!-- No test has this tag. Surefire rejects a list of empty ones. -->
+        <test.tier.excluded>nothing</test.tier.excluded>
         <test.jvm.rounds/>
         <test.timeout>20m</test.timeout>
       </properties>
@@ -637,6 +643,7 @@
         </property>
       </activation>
       <properties>
+        <is.quick>false</is.quick>
         <it.groups/>
         <it.excluded/>
         <it.timeout>20m</it.timeout>

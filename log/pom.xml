@@ -64,9 +64,6 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
-    </profile>
-    <profile>
-      <id>all</id>
       <build>
         <plugins>
           <!-- The tests of the journal run again with the appender of ZFS and btrfs, and some as on a busy disk. -->
@@ -79,6 +76,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
+                  <skip>${is.quick}</skip>
                   <includes>
                     <include>**/chronicle/*Test.java</include>
                   </includes>
@@ -95,6 +93,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
+                  <skip>${is.quick}</skip>
                   <includes>
                     <include>**/chronicle/ChronicleJournalTest.java</include>
                     <include>**/chronicle/DeletedFilesTest.java</include>

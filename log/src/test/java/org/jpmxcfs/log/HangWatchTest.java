@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -68,6 +69,7 @@ class HangWatchTest {
         "OwnTimeout, OwnTimeout.shouldHang, OwnTimeout.shouldHang(, 7",
         "HangingConstructor, HangingConstructor, HangingConstructor.<init>(, 6"
     })
+    @LongTest(Subject.BENCH)
     void shouldEndTheJvmWithTheNameAndTheStackOfTheTest(
             String testClass, String name, String frame, int seconds)
             throws IOException, InterruptedException {

@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.EntryCodec;
 import org.jpmxcfs.log.model.MutationCodec;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class DamageTest {
     private static final int PER_SEGMENT = 20;
 
@@ -37,7 +40,7 @@ class DamageTest {
     private final ManualClock clock = new ManualClock();
 
     @Test
-    @Tag("slow")
+    @LongTest(Subject.STORAGE)
     void shouldNoticeEveryFlippedByteOfARecord() throws Exception {
         // given
         write(1);
@@ -74,7 +77,6 @@ class DamageTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("mapped")
     void shouldNeverGiveOutAWrongEntryWhateverBitOfTheFileFlips() throws Exception {
         // given

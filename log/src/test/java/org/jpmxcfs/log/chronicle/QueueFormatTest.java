@@ -19,6 +19,8 @@ import net.openhft.chronicle.queue.TailerDirection;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -61,9 +63,18 @@ class QueueFormatTest {
         assertChronicleReadsAll();
     }
 
-    /** Chronicle adds to its index at every 16th record, and extends that at every 32,768th. */
+    /** Chronicle extends its index at every 32,768th record. */
     @ParameterizedTest(name = "the disk gets busy after {0} entries, and {1} follow")
-    @CsvSource({"0, 40", "15, 1", "100, 33000", "32767, 20", "32768, 20"})
+    @CsvSource({"100, 33000", "32767, 20", "32768, 20"})
+    @LongTest(Subject.STORAGE)
+    void shouldReadALongSegmentThatSystemCallsHaveContinued(int before, int after)
+            throws IOException {
+        shouldReadASegmentThatSystemCallsHaveContinued(before, after);
+    }
+
+    /** Chronicle adds to its index at every 16th record. */
+    @ParameterizedTest(name = "the disk gets busy after {0} entries, and {1} follow")
+    @CsvSource({"0, 40", "15, 1"})
     @Tag("slow")
     void shouldReadASegmentThatSystemCallsHaveContinued(int before, int after) throws IOException {
         config = TestConfig.of(temp.resolve("stalled"), "boot-1");

@@ -11,9 +11,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.Prerequisites;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +36,7 @@ class SystemErrorTest {
 
     @Test
     @NeedsRoot
-    @Tag("slow")
+    @LongTest(Subject.STORAGE)
     void shouldRecogniseAnErrorInAnotherLanguage() throws Exception {
         // given
         Prerequisites.requireSysAdmin();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TwoProcessesTest {
-    private static final int KILLS = 5;
+    private static final int KILLS = Integer.getInteger("journal.kills", 5);
 
     @TempDir Path temp;
 

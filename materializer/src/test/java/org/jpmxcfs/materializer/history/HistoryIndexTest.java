@@ -26,6 +26,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
@@ -102,6 +104,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @LongTest(Subject.HISTORY)
     void shouldAgreeWithTheEntries() throws IOException {
         // given
         long seed = TestSeed.get();

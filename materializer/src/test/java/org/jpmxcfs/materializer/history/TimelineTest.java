@@ -19,6 +19,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Limits;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class TimelineTest {
     private static final int MUTATIONS = 20_000;
 
@@ -240,7 +243,7 @@ class TimelineTest {
     }
 
     @Test
-    @Tag("slow")
+    @LongTest(Subject.HISTORY)
     void shouldNotNeedMoreSpaceForALongerHistory() throws Exception {
         // given
         byte[] content = new byte[Limits.FILE_BYTES_MAX];

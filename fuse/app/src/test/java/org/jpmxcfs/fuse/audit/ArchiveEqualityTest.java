@@ -41,6 +41,8 @@ import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.retention.JournalPeers;
 import org.jpmxcfs.fuse.retention.Retention;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.RottenDisk;
 import org.jpmxcfs.log.TestSeed;
@@ -131,6 +133,7 @@ class ArchiveEqualityTest {
 
     @Test
     @NeedsRoot
+    @LongTest(Subject.STORAGE)
     void shouldLoseOnlyWhatABadBlockHasHit() throws IOException {
         try (RottenDisk disk = RottenDisk.in(directory)) {
             checkDamage(disk.path(), Optional.of(disk));

@@ -81,8 +81,9 @@ class CompletionTest {
         collectOffers("", completed, lines);
 
         assertFalse(lines.isEmpty());
+        CommandLine parser = program();
         for (String line : lines) {
-            assertDoesNotThrow(() -> program().parseArgs(line.split(" ")), line);
+            assertDoesNotThrow(() -> parser.parseArgs(line.split(" ")), line);
         }
     }
 

@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.util.FileTree;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A crash during a flush leaves any part of SQLite's write-ahead log, and a disk can damage that
  * log. The journal has all its commits, so nothing is lost, and there is nothing to repair.
  */
+@Tag("slow")
 class DamagedWalTest {
     private static final String LOG = "config.db-wal";
     private static final String INDEX = "config.db-shm";
@@ -118,7 +121,7 @@ class DamagedWalTest {
     }
 
     @Test
-    @Tag("slow")
+    @LongTest(Subject.STORAGE)
     void shouldStartWithEachLengthOfTheLogAndEachFlippedBitOfItsHeaders() throws IOException {
         List<Damage> damages = new ArrayList<>();
         for (int length = 0; length <= FIRST_FRAME_END; length++) {

@@ -72,10 +72,7 @@ class RecoveryPropertyTest {
 
     @Test
     void shouldAnswerWithWhatWasServedOrRefuse() throws IOException {
-        judgeSeeds(
-                Integer.getInteger("recovery.seeds", 12),
-                Optional.empty(),
-                RecoveryCase::runRepairs);
+        judgeSeeds(Math.ceilDiv(SEED_COUNT, 5), Optional.empty(), RecoveryCase::runRepairs);
     }
 
     /**
@@ -96,10 +93,7 @@ class RecoveryPropertyTest {
     void shouldRepairLiveOnceTheDiskWorksAgain() throws IOException {
         DiskFailure.requireTracing();
 
-        judgeSeeds(
-                Integer.getInteger("recovery.seeds", 3),
-                Optional.empty(),
-                RecoveryCase::runFailingRepair);
+        judgeSeeds(Math.ceilDiv(SEED_COUNT, 20), Optional.empty(), RecoveryCase::runFailingRepair);
     }
 
     /** The view cannot be discarded; one read of the new base fails. */
@@ -116,10 +110,7 @@ class RecoveryPropertyTest {
 
     @Test
     void shouldRepairLiveDuringASnapshot() throws IOException {
-        judgeSeeds(
-                Integer.getInteger("recovery.seeds", 12),
-                Optional.empty(),
-                RecoveryCase::runSnapshot);
+        judgeSeeds(Math.ceilDiv(SEED_COUNT, 5), Optional.empty(), RecoveryCase::runSnapshot);
     }
 
     @Test
@@ -138,8 +129,7 @@ class RecoveryPropertyTest {
     @NeedsRoot
     void shouldKeepTheMountWhenOneFileIsDamaged() throws IOException {
         try (RottenDisk disk = RottenDisk.in(temp)) {
-            judgeSeeds(
-                    Integer.getInteger("recovery.seeds", 24), Optional.of(disk), RecoveryCase::run);
+            judgeSeeds(Math.ceilDiv(2 * SEED_COUNT, 5), Optional.of(disk), RecoveryCase::run);
         }
     }
 

@@ -18,10 +18,14 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.TestSeed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two different values never print as the same text, and a preview cuts nothing. */
+@Tag("slow")
 final class DifferentValuesTest {
     private static final int ROUNDS = 2_000;
     private static final ObjectKey VM = new ObjectKey(ObjectKind.VM, "100");
@@ -111,6 +115,7 @@ final class DifferentValuesTest {
     }
 
     @Test
+    @LongTest(Subject.HISTORY)
     void shouldTellAChangeFromItsReverseInAllWords() {
         for (int round = 0; round < ROUNDS; round++) {
             Values values = similarValues();

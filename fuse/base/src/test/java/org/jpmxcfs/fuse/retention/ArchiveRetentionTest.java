@@ -19,6 +19,8 @@ import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.util.FileTree;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +65,7 @@ class ArchiveRetentionTest {
     }
 
     @Test
+    @LongTest(Subject.STORAGE)
     void shouldWarnOnceTheSizeDeletesYoungChanges() throws IOException {
         rewrite("notes.txt", 5);
 

@@ -14,6 +14,8 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.EntryRange;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
@@ -78,6 +80,7 @@ class CheckpointLogTest {
     }
 
     @Test
+    @LongTest(Subject.STORAGE)
     void shouldFindEachLineOnceWhicheverCheckpointsAreDamaged() throws IOException {
         assertFindsAllWhileDamagingCheckpointsOf(node.data().journal());
     }

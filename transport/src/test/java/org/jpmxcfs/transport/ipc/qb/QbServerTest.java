@@ -30,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import jnr.ffi.LibraryLoader;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
@@ -55,6 +57,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @NeedsRoot
+@Tag("slow")
 class QbServerTest {
     private static final int LARGEST_DATA = QbClient.BUFFER_BYTES - 24;
     private static final int CHUNKED = 1 << 30;
@@ -221,7 +224,6 @@ class QbServerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldAnswerFiftyClientsAtOnce() throws Exception {
         // given
         view.with("f", "content");
@@ -291,7 +293,7 @@ class QbServerTest {
     }
 
     @Test
-    @Tag("slow")
+    @LongTest(Subject.MOUNT)
     void shouldGoOnWhenSixtyClientsAreKilled() throws Exception {
         // given
         view.with("small", "x").with("large", new byte[LARGEST_DATA]);
@@ -458,7 +460,6 @@ class QbServerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldAnswerWhenMessagesAreRandom() throws IOException {
         long seed = TestSeed.get();
         Random random = new Random(seed);
@@ -483,7 +484,6 @@ class QbServerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldEndWaitingClientsWhenServerRestarts() throws Exception {
         // given
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -513,7 +513,6 @@ class QbServerTest {
 
     /** libqb closes its socket twice then: by the second time it may be somebody else's file. */
     @Test
-    @Tag("slow")
     void shouldCloseNoFileOfOthersWhenNameIsTaken() throws Exception {
         // given
         AtomicBoolean isOver = new AtomicBoolean();

@@ -20,6 +20,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jpmxcfs.log.InMemoryJournal;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
@@ -89,8 +91,8 @@ class OverloadTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("computing") // only C2 uses the processor's instructions for AES
+    @LongTest(Subject.RAFT)
     void shouldNotElectAnybodyUnderAFlood() throws Exception {
         // given
         long term = nodes.get(0).status().term();

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +20,7 @@ class DistantSitesTest {
 
     @ParameterizedTest
     @CsvSource({"3, 80", "32, 25", "32, 80", "64, 80"})
+    @LongTest(Subject.RAFT)
     void shouldElectOnceForALostSiteAndNeverWithoutNeed(int nodeCount, int farthestMillis) {
         Simulation run = new Simulation(nodeCount + farthestMillis, Plan.calm(nodeCount));
         run.network().spread(SITES, farthestMillis);

@@ -22,15 +22,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single situations, each played out on purpose. */
+@Tag("slow")
 class ScenarioTest {
     private static final long MILLIS = 1_000_000;
     private static final long SECONDS = 1000 * MILLIS;
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "RANDOM.*")
-    @Tag("slow")
     void shouldSurviveWhatHarmsWithAKnownFault(ClusterScenario scenario) {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Long.getLong("simulation.seeds", 250) / 25; seed++) {
             scenario.accept(seed);
         }
     }

@@ -23,6 +23,8 @@ import org.jpmxcfs.fuse.history.service.SentPosition;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.machine.ReportPosition;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ChangeReporterTest {
     private static final Pattern PATH = Pattern.compile(" path=\"([^\"]*)\"");
     private static final String MEMBERS =
@@ -64,7 +67,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReportEachChangeOnceWhateverStops() throws IOException {
         start();
         try (LogServer server = LogServer.at(socket)) {
@@ -89,7 +91,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReportChangesThatReuseTheIndexesOfLostEntries() throws IOException {
         long lost = node.lastIndex() + 10;
         Files.write(
@@ -106,7 +107,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReportWhatCameBeforeItStops() throws IOException {
         try (LogServer server = LogServer.at(socket)) {
             start();
@@ -157,7 +157,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNameTheMarksOfAChange() throws IOException {
         start();
 
@@ -172,7 +171,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReportTasksOnlyOnRequestAndOnceOverARestart() throws IOException {
         try (LogServer server = LogServer.at(socket)) {
             start();
@@ -204,7 +202,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLeaveChangesOfOtherNodesToThem() throws IOException {
         // given
         node.write("corosync.conf", MEMBERS);
@@ -222,7 +219,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReportChangesOfNodesThatDoNotReportThemselves() throws IOException {
         // given
         isForAllNodes = true;
@@ -240,7 +236,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldSayWhichEntriesTheJournalHasLost() throws IOException {
         // given
         start();
@@ -264,7 +259,7 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
+    @LongTest(Subject.HISTORY)
     void shouldShortenAPathThatIsTooLongForAMessage() throws IOException {
         // given a directory whose path has 150 KB
         String name = "d".repeat(250);
@@ -289,7 +284,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldBeginWithNewChangesIfItsFileIsDamaged() throws IOException {
         Files.writeString(node.data().syslogPosition(), "\0\0\0");
         start();
@@ -300,7 +294,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldContinueFromTheFileOfTheLastRelease() throws IOException {
         String released = "%s                   1\n".formatted(node.journal.id());
         Files.writeString(node.data().syslogPosition(), released);
@@ -314,7 +307,6 @@ class ChangeReporterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLeaveTheHistoryUnreadWhileOnlyHaWrites() throws IOException {
         node.makeDirectory("ha");
         start();
