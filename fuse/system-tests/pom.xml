@@ -42,7 +42,7 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <!-- fuse/target/jpmxcfs.deb: made by `mvn verify`, -DskipTests or not. -->
+          <!-- fuse/target/jpmxcfs.deb: made by `mvn verify` beyond the quick tier, -DskipTests or not. -->
           <execution>
             <id>debian-package</id>
             <phase>pre-integration-test</phase>
@@ -50,6 +50,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${is.quick}</skip>
               <executable>${fuse.dir}/src/deb/make</executable>
               <environmentVariables>
                 <JAVA_HOME>${java.home}</JAVA_HOME>
@@ -71,6 +72,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${is.quick}</skip>
               <executable>${fuse.dir}/bin/jpmxcfs</executable>
               <environmentVariables>
                 <JPMXCFS_BUILT>true</JPMXCFS_BUILT>

@@ -21,7 +21,8 @@ public final class SubjectFilter implements PostDiscoveryFilter {
     private static boolean isOf(String subject, TestDescriptor test) {
         return annotationOf(test)
                 .map(annotation -> annotation.value().name().equalsIgnoreCase(subject))
-                .orElseGet(() -> test.getParent().filter(outer -> isOf(subject, outer)).isPresent());
+                .orElseGet(
+                        () -> test.getParent().filter(outer -> isOf(subject, outer)).isPresent());
     }
 
     private static Optional<LongTest> annotationOf(TestDescriptor test) {

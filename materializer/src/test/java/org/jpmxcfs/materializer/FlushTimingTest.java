@@ -10,12 +10,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When the database is written, by a clock that the tests move. */
+@Tag("slow")
 class FlushTimingTest {
     private static final long DEADLINE_NANOS = 60_000_000_000L;
     private static final int DELAY_MILLIS = 100;

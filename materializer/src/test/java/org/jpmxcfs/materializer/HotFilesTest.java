@@ -17,12 +17,14 @@ import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which changes may delay the sync of the journal, as {@link Materializer#syncRule} decides. */
+@Tag("slow")
 class HotFilesTest {
     private static final int LONG_BEFORE_MILLIS = -1_000_000;
     private static final int TRIES = 20;

@@ -49,10 +49,12 @@ import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A snapshot of another node put in the place of a state that is being served. */
+@Tag("slow")
 class InstallTest {
     private static final long NEW_INDEX = 1500;
 

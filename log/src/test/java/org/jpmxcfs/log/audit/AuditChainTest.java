@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class AuditChainTest {
     private static final int PER_SEGMENT = 600;
     private static final int SEGMENTS = 3;
@@ -156,7 +157,6 @@ class AuditChainTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFitAfterTheStateOfAnotherNodeReplacedTheEntries() throws Exception {
         // given
         ChainHead known = write();
@@ -192,7 +192,6 @@ class AuditChainTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRecordAReplacedStateOnceUntilItIsDropped() throws Exception {
         // given
         write();
@@ -267,7 +266,6 @@ class AuditChainTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFitAfterARequestWasRemovedAndStillFindChanges() throws Exception {
         // given
         ChainHead known = write();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class CompressionTest {
     private static final int PER_SEGMENT = 400;
     private static final int SEGMENTS = 4;
@@ -168,7 +169,6 @@ class CompressionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNeverReturnAWrongEntryFromADamagedBlock() throws Exception {
         // given
         Path segment;

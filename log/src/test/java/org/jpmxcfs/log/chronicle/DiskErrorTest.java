@@ -21,6 +21,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The next writer after a failure. It must not rely on the file that the failed one wrote. */
+@Tag("slow")
 class DiskErrorTest {
     @TempDir private Path temp;
     private final ManualClock clock = new ManualClock();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsRoot
+@Tag("slow")
 class FullDiskTest {
     @TempDir Path temp;
 

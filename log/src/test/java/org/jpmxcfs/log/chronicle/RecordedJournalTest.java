@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Journals that released versions wrote, with several segments, a truncation, ballots and commit
  * marks. Chronicle Queue's own tailer is the reference for what they contain.
  */
+@Tag("slow")
 class RecordedJournalTest {
     private static final int ENTRIES = 116;
 
@@ -58,7 +59,6 @@ class RecordedJournalTest {
 
     @ParameterizedTest
     @MethodSource("recorded")
-    @Tag("slow")
     void shouldReadWhatChroniclesTailerReads(String name) throws Exception {
         // given
         unpack(name);

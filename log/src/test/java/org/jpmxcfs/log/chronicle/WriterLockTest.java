@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class WriterLockTest {
     @TempDir Path temp;
 
@@ -51,7 +52,6 @@ class WriterLockTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRefuseAWriterUntilThatOfAnotherProcessHasDied() throws Exception {
         try (ChildWriter writer = ChildWriter.start(directory())) {
             long told = writer.nextIndex();

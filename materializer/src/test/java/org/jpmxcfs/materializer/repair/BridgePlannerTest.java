@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A bridged journal leads to the database's tree, and keeps the readable history. */
+@Tag("slow")
 class BridgePlannerTest {
     private static final int HISTORY_COUNT = Integer.getInteger("bridge.histories", 40);
 
@@ -100,7 +101,6 @@ class BridgePlannerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldBridgeRandomDamageAtTheCostOfFewReadableEntries() throws IOException {
         Path parent = directory;
         List<Long> costs = new ArrayList<>();

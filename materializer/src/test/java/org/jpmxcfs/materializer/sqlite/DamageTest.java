@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class DamageTest {
     private static final int FILES = 200;
 
@@ -125,7 +126,6 @@ class DamageTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTellASingleFlippedBitFromAnEdit() throws IOException {
         byte[] intact = Files.readAllBytes(file());
         Random random = new Random(42);
@@ -165,7 +165,6 @@ class DamageTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFindEveryFlippedBitThatMatters() throws IOException {
         // given
         byte[] intact = Files.readAllBytes(file());

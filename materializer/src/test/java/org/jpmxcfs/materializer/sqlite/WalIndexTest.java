@@ -10,10 +10,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each rewrite of the index of the write-ahead log waits for a busy disk, for seconds on XFS. */
+@Tag("slow")
 class WalIndexTest {
     private static final FileTime LONG_AGO = FileTime.fromMillis(0);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers beside the writer see only states that there were, and never one older than known. */
+@Tag("slow")
 class ConcurrentReadersTest {
     private static final int ROUNDS = 20_000;
     private static final int READERS = 2;
@@ -140,7 +141,6 @@ class ConcurrentReadersTest {
 
     /** As tools replace a configuration, and as a guest migrates. */
     @Test
-    @Tag("slow")
     void shouldNeverMissAGuestWhoseConfigurationIsReplacedOrMoved() throws Exception {
         // given
         TreeDriver t = new TreeDriver();

@@ -16,10 +16,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose addresses are host names, while the name service fails, hangs or is wrong. */
+@Tag("slow")
 class HostNameTest {
     private static final String NAME = "node2.example";
     private static final String SAVED = "127.0.0.2 node2.example\n";

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Two nodes that stay linked, whatever comes in from the network. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class HostilePeerTest {
     private static final long SEED = TestSeed.get();
 
@@ -317,7 +318,6 @@ class HostilePeerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldEndWhateverBeginsWithRandomBytes() throws IOException {
         RandomGenerator random = new SplittableRandom(SEED);
         for (int round = 0; round < 24; round++) {
@@ -369,7 +369,6 @@ class HostilePeerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLinkANewMemberAmongAThousandIdleConnections() throws IOException {
         List<Socket> idle = new ArrayList<>();
         try (TestNode three = new TestNode(cluster.identity(3))) {
@@ -461,7 +460,6 @@ class HostilePeerTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldCloseWhoSaysNothing() throws IOException {
         LinkSettings usual = LinkSettings.defaults();
         try (TestNode brief = new TestNode(cluster.identity(3), 0, usual, TestNode::echo);

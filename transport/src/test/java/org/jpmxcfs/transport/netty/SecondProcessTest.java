@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two processes have the key and id of node2, as after the clone of its machine. */
+@Tag("slow")
 class SecondProcessTest {
     private static final Member UNREACHABLE =
             new Member(2, "node2", "127.0.0.1", ClosedPort.NUMBER, true);
@@ -46,7 +47,6 @@ class SecondProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldEndTheLinksOfARefusedProcessToPeersThatDoNotReachTheOriginal() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode three = new TestNode(cluster.identity(3));
@@ -72,7 +72,6 @@ class SecondProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepTheCopyOutWhileTheOriginalIsDown() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode copy = new TestNode(second, 0, Times.stranded(), TestNode::echo)) {
@@ -98,7 +97,6 @@ class SecondProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldGiveTheOriginalItsPlaceBackFromACopyThatCameFirst() throws IOException {
         LinkSettings waiting = Times.patient(TimeUnit.HOURS.toNanos(1));
         try (TestNode three = new TestNode(cluster.identity(3), 0, waiting, TestNode::echo);
@@ -120,7 +118,6 @@ class SecondProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLetAMemberBehindAddressTranslationInWhenTheOtherProcessIsGone() throws IOException {
         try (TestNode three = new TestNode(cluster.identity(3));
                 TestNode later = new TestNode(second, 0, Times.stranded(), TestNode::echo)) {
@@ -141,7 +138,6 @@ class SecondProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLetARefusedProcessInOnceItsAddressIsConfigured() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode moved = new TestNode(second)) {
@@ -160,7 +156,6 @@ class SecondProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRefuseACopyThatAnswersOnAnotherLink() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode original = new TestNode(second);
@@ -195,7 +190,6 @@ class SecondProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldPassOnWhatARestartedMemberHasSentWhileItWasHeld() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode earlier = new TestNode(second);
@@ -219,7 +213,6 @@ class SecondProcessTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNameBothAddressesUntilTheCopyIsGone() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1), 0, Times.stranded(), TestNode::echo);
                 TestNode original = new TestNode(second, "127.0.0.2");

@@ -27,9 +27,11 @@ import java.util.Date;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.Prerequisites;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class AuthorityTest {
     private static final Instant NOW = Instant.parse("2026-11-22T12:00:00Z");
     private static final InstantSource CLOCK = InstantSource.fixed(NOW);

@@ -59,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class AuditTrailTest {
     private static final String PASSWORD = "tiger-in-the-tank";
     private static final String FILE = "storage.cfg";
@@ -476,7 +477,6 @@ class AuditTrailTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTellOfItsNewestHashAlsoIfItRemembersManyJournals() throws Exception {
         StatusEntries entries = new StatusEntries("a", () -> 0);
         try (StoredNode a = StoredNode.open(dataDir);

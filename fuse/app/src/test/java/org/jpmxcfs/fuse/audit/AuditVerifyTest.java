@@ -25,10 +25,12 @@ import org.jpmxcfs.log.audit.ChainHead;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.transport.Logged;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The hashes that are kept outside a node, and what {@code audit verify} makes of them. */
+@Tag("slow")
 class AuditVerifyTest {
     private static final String KEY = "jpmxcfs-audit";
     private static final ChainHead OTHER = new ChainHead(new UUID(0, 1), 7, "x");

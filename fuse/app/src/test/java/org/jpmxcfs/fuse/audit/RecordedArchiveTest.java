@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * rounds of HA and one redaction. The sample {@code archive-1} is the same directory after it was
  * archived in the first format, and its journal was deleted.
  */
+@Tag("slow")
 class RecordedArchiveTest {
     /** The numbers and IDs that b708057f printed. */
     private static final List<String> CHANGES =
@@ -101,7 +102,6 @@ class RecordedArchiveTest {
      * was stopped before it could carry out a redaction.
      */
     @Test
-    @Tag("slow")
     void shouldCompleteTheRepairAndTheRedactionOfAnEarlierRelease() throws IOException {
         // given
         DataDirectory data = ReleasedData.unpack("ef56f7e1", directory);
@@ -128,7 +128,6 @@ class RecordedArchiveTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTakeTheBridgeOfAnEarlierReleaseForDamagedWithoutItsEnd() throws IOException {
         DataDirectory data = ReleasedData.unpack("ef56f7e1", directory);
         Path last = data.journal().resolve("20270102-1136.cq4");

@@ -67,6 +67,7 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A password enters by each way that text has, and a redaction leaves it nowhere. */
+@Tag("slow")
 class RedactedCopiesTest {
     private static final String GUEST = "nodes/a/qemu-server/100.conf";
 
@@ -94,7 +95,6 @@ class RedactedCopiesTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLeaveThePasswordInNoFileAndNoOutput() throws Exception {
         // given
         Random random = TestSeed.random();

@@ -28,10 +28,12 @@ import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
+@Tag("slow")
 class DbCommandTest {
     @TempDir Path dir;
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands deny nothing that the history lists, and say what they have not searched. */
+@Tag("slow")
 class EmptyAnswersTest {
     private static final String CAROL = "user:carol@pve:1:0::::::\n";
     private static final String GUEST = ClusterStory.vm("node1", 100);
@@ -107,7 +108,6 @@ class EmptyAnswersTest {
         "--by=ops@pve --search=interns, false",
         "user.cfg, false"
     })
-    @Tag("slow")
     void shouldSayThatRedactedChangesWereNotSearched(String options, boolean isSaid)
             throws IOException {
         story.later(ClusterStory.VIM).save("user.cfg", Names.ofBytes(RemovedContent.ofSize(80)));

@@ -11,12 +11,14 @@ import java.util.List;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each command means the same by a guest, and by the name of another object. */
+@Tag("slow")
 class GuestPartsTest {
     private static final String GUEST = ClusterStory.vm("node1", 101);
     private static final String FIREWALL = "firewall/101.fw";

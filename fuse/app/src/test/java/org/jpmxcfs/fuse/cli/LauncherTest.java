@@ -42,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher in an installed layout, with a script in the place of Java. */
+@Tag("slow")
 class LauncherTest {
     private static final int SECONDS_MAX = 120;
     private static final String MAKES = "-XX:AOTCacheOutput=";
@@ -154,7 +155,6 @@ class LauncherTest {
 
     @Test
     @NeedsRoot
-    @Tag("slow")
     void shouldStartJavaIfTheDaemonIsStuck() throws Exception {
         Semaphore goOn = new Semaphore(0);
 
@@ -172,7 +172,6 @@ class LauncherTest {
 
     @Test
     @NeedsRoot
-    @Tag("slow")
     void shouldStartJavaAndLeaveNoProcessIfOnlyTheMountIsStuck() throws Exception {
         // given a file whose reader waits until somebody writes
         assertEquals(0, new ProcessBuilder("mkfifo", dir + "/.jpmxcfs").start().waitFor());
@@ -276,7 +275,6 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldStopTheDaemonWhenItDoesNotMountInTime() throws Exception {
         // given
         Path pid = dir.resolve("pid");
@@ -293,7 +291,6 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldWaitForADaemonWhileItsReplayAdvances() throws Exception {
         // given
         java(
@@ -313,7 +310,6 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldStopADaemonWhoseReplayHangsWhateverElseItPrints() throws Exception {
         // given
         java(
@@ -864,6 +860,7 @@ class LauncherTest {
         assertEquals("whole: -Plong", chosenTests("-Plong"));
         assertEquals("whole: -Plong", chosenTests("--long"));
         assertEquals("whole: -Plong -Dsubject=raft", chosenTests("--long=raft"));
+        assertTrue(chosenTests("--long raft").endsWith("-Plong -Dsubject=raft"));
         assertTrue(chosenTests("--long=rafts").matches(".*'rafts': give one of storage, .*bench"));
         assertTrue(chosenTests("-pl log,fuse -am").contains(" -pl log,fuse/app,fuse/base,"));
         assertEquals("whole: -pl fuse/mount -am -Pall", chosenTests("-pl fuse/mount -am --all"));

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ManualTest {
     private final PrintWriter nowhere = new PrintWriter(new StringWriter());
     private final Map<String, String> pages = Manual.pages(Main.commandLine(nowhere, nowhere));

@@ -26,11 +26,13 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.materializer.history.SmallIndexer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A node whose database has an entry with another effect than a replay gives it. */
+@Tag("slow")
 class ReplayDifferenceTest {
     private static final String DIFFERENCE = "ends in another tree than";
     private static final Mutation NO_EFFECT = new Mutation.VerificationAsked();

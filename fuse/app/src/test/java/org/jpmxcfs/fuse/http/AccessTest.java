@@ -40,6 +40,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Authentication, and what each user may see. The tests share a node, and use their own files. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class AccessTest {
     private static final byte[] SECRET = "secret\n".getBytes(StandardCharsets.UTF_8);
 
@@ -224,7 +225,6 @@ class AccessTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("slow")
     void shouldDelayOnlyClientsWithInvalidCredentials(boolean isToken, @TempDir Path dir)
             throws Exception {
         try (ServedNode fresh = new ServedNode(dir)) {
@@ -474,7 +474,6 @@ class AccessTest {
 
     /** The files beyond 32 MiB are only counted. */
     @Test
-    @Tag("slow")
     void shouldNotCountSecretsAmongTheFilesThatAreLeftOut(@TempDir Path dir) throws Exception {
         try (ServedNode large = new ServedNode(dir)) {
             large.files().makeDirectory("priv");
@@ -556,7 +555,6 @@ class AccessTest {
 
     /** The stream looks at the log once a second. */
     @Test
-    @Tag("slow")
     void shouldMaskSecretsInTheStreamOfTheClusterLog() throws Exception {
         BlockingQueue<String> events = watch(node.token("follower", true), "");
 

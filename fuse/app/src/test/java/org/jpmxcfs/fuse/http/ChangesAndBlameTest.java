@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The routes that speak of objects and settings. */
+@Tag("slow")
 class ChangesAndBlameTest {
     private static final String GUEST = "nodes/node1/qemu-server/103.conf";
 
@@ -106,7 +107,6 @@ class ChangesAndBlameTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldGiveLongListsWholeOnShorterPages() throws Exception {
         String rules =
                 IntStream.range(0, 3_000)

@@ -13,11 +13,13 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** What the routes say about the past of a node that was started from an existing database. */
+@Tag("slow")
 class VersionsTest {
     private static final String GUEST = "nodes/node1/qemu-server/103.conf";
     private static final List<String> SDN =

@@ -27,12 +27,14 @@ import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class TabChangesTest {
     private static final String ALL_GUESTS = "/vms/0=VM.Audit /vms/100=VM.Audit /vms/101=VM.Audit";
     private static final TabUser ADMIN =

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class TabUndoTest {
     private static final TabUser OWNER = user("carol@pve", "/vms/100=VM.Audit");
     private static final TabUser ROOT = user("root@pam", "/vms/100=VM.Audit /=Sys.Syslog");
@@ -135,7 +136,6 @@ class TabUndoTest {
         "cipassword, SECRET, false, false",
         "new-option, SECRET, false, false"
     })
-    @Tag("slow")
     void shouldLeaveToTheCommandWhatTheUserCannotSend(
             String name, String value, boolean isSentByOwner, boolean isSentByRoot)
             throws IOException {
@@ -200,7 +200,6 @@ class TabUndoTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotCallAChangeUndoneThatOnlyTheCommandCanUndo() throws IOException {
         history.save("a@pve", WEB, "cores: 1\n");
         long damage = history.save("a@pve", WEB, "\0\0\0");

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A flipped bit can turn the header or the definition of a table into another one that SQLite
  * accepts. {@code -Dflips=N} tries more bits than the usual sample.
  */
+@Tag("slow")
 class DamagedSchemaTest {
     private static final int PAGE_BYTES = 512;
     private static final int WRITE_VERSION_AT = 18;
@@ -87,7 +88,6 @@ class DamagedSchemaTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldStartAndFlushWhicheverBitHasFlipped() throws IOException {
         List<String> failures = new ArrayList<>();
         for (Path origin : List.of(stopped, killed)) {

@@ -27,10 +27,12 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.jpmxcfs.transport.raft.node.MemberMarks;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repairs of a journal with five segments. No other member may get a substitute entry. */
+@Tag("slow")
 class JournalRepairTest {
     private static final List<Member> MEMBERS =
             List.of(new Member(1, "node1", "127.0.0.1", 5405, true));

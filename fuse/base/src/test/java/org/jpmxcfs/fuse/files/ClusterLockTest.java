@@ -17,11 +17,13 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class ClusterLockTest {
     private static final String PATH = "priv/lock/name";
 

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class RetentionTest {
     private static final Path NO_FILE = Path.of("none");
     private static final long ALL = Long.MAX_VALUE;
@@ -82,7 +83,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldAnnounceWhatALowerLimitDeletesAndWait() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -134,7 +134,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotReplaceTheBaseWhileAnotherThreadDoes() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -169,7 +168,6 @@ class RetentionTest {
 
     /** In a cluster another node may need them still; until it does not, there is no more to do. */
     @Test
-    @Tag("slow")
     void shouldNotTryAgainAtOnceWhereEntriesAreStillNeeded() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -216,7 +214,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldDropNothingThatTheDatabaseDoesNotHold() throws Exception {
         try (StoredNode node = StoredNode.withoutTimedFlush(dataDir)) {
             // given
@@ -272,7 +269,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldWaitForAReaderInAnotherProcess() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -292,7 +288,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldWarnOnceOfAReaderOnlyWhileItKeepsWhatIsDue() throws Exception {
         Process reader = null;
         StoredNode.open(dataDir).close(); // leaves a segment without entries
@@ -367,7 +362,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTakeNothingAwayFromWhoReadsThePastInTheSameProcess() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -389,7 +383,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTellThePastAndMoveTheBaseOverCompressedSegments() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -617,7 +610,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldBeginTheHistoryAnewWhenTheJournalGrowsFasterThanItCanBeMovedOn() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given: a journal that was below its limit, and is far above it now
@@ -636,7 +628,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldHoldTheLimitByItselfWhileMuchIsWritten() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir);
                 Retention retention = retention(node)) {
@@ -653,7 +644,6 @@ class RetentionTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepUpAnIndexOfTheHistory() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir);
                 Retention retention = retention(node, new History(Duration.ofDays(1), 1 << 30))) {

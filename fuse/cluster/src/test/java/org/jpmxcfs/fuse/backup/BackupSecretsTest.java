@@ -32,12 +32,14 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.pki.CmsReader;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup has all secrets of a node, and a restore writes its files as root. */
+@Tag("slow")
 class BackupSecretsTest {
     private static final String SECRET = Manifest.SYSTEM + "etc/secret";
 

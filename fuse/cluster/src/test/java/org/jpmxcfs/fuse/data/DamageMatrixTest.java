@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a start does about each kind of damage. */
+@Tag("slow")
 class DamageMatrixTest {
     @TempDir static Path temp;
 
@@ -278,14 +279,12 @@ class DamageMatrixTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("journals")
     @NeedsRoot // one case takes the owner's right to write
-    @Tag("slow")
     void shouldJudgeADamagedJournal(Case damage) throws Exception {
         assertVerdict(damage);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("databases")
-    @Tag("slow")
     void shouldJudgeADamagedDatabase(Case damage) throws Exception {
         assertVerdict(damage);
     }

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The supervision of real processes: shell scripts that behave as a history process must not. */
+@Tag("slow")
 class HistorySupervisorTest {
     private static final Duration NEVER = Duration.ofDays(1);
 
@@ -75,7 +76,6 @@ class HistorySupervisorTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldLetAClientRetryWhileTheFirstAnswerIsLate() throws IOException {
         supervise(FREEZES, keeping(NEVER, NEVER, NEVER), NEVER);
         byte[] request = "{}\n".getBytes(StandardCharsets.UTF_8);
@@ -92,7 +92,6 @@ class HistorySupervisorTest {
         "kill -9 $$, was terminated by signal 9",
         "echo text instead of a message; exec sleep 600, was killed"
     })
-    @Tag("slow")
     void shouldSayHowAProcessHasFailedAndRefuseRequests(String script, String expected) {
         supervise(script, keeping(NEVER, NEVER, NEVER), NEVER);
 
@@ -122,7 +121,6 @@ class HistorySupervisorTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldReplaceAProcessThatStopsAnswering() {
         Duration soon = Duration.ofMillis(50);
         Duration later = Duration.ofMillis(500);
@@ -135,7 +133,6 @@ class HistorySupervisorTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepAndReportAProcessThatOnlyWaitsForTheProcessor() {
         Duration limit = Duration.ofSeconds(1);
         supervise(STARVES, keeping(NEVER, limit, NEVER), Duration.ZERO);
@@ -153,7 +150,6 @@ class HistorySupervisorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"while :; do :; done", "kill -STOP $$"})
-    @Tag("slow")
     void shouldKillAProcessThatLoopsOrIsStoppedInItsStart(String script) {
         supervise(script, keeping(NEVER, Duration.ofMillis(300), NEVER), Duration.ZERO);
 
@@ -195,7 +191,6 @@ class HistorySupervisorTest {
                 IDLE + ",'alert':{'kinds':[],'pending':true,'trouble':''}",
                 IDLE + ",'alert':{'kinds':[],'pending':false,'trouble':'no sendmail'}"
             })
-    @Tag("slow")
     void shouldKeepAProcessThatHasSomethingToFinish(String fields) {
         supervise(answering(fields), BRIEF, Duration.ZERO);
         hasWork.set(true);

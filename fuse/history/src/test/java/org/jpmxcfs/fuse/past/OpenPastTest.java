@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The history as a daemon uses it, while the node accepts changes. */
+@Tag("slow")
 class OpenPastTest {
     private static final String GUEST = "nodes/a/qemu-server/100.conf";
 
@@ -159,7 +160,6 @@ class OpenPastTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotBeginAChangeOfTheEngineAgain() throws IOException {
         // given
         node.makeDirectory("priv");
@@ -204,7 +204,6 @@ class OpenPastTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRestoreTheExactTree() throws IOException {
         // given: a guest and a directory that moved, a file that became a directory, new ones
         node.delete(GUEST);

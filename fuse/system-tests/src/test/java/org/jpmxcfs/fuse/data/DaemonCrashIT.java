@@ -21,7 +21,6 @@ import org.jpmxcfs.fuse.it.crash.Procedure.Step;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.HistoryIndex;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A crash at any moment of a daemon's life, also of the first daemon after an upgrade. */
@@ -126,12 +125,6 @@ final class DaemonCrashIT extends CrashTests {
                         .recoveredBy(DaemonCrashIT::collectStrayFile)
                         .durable()
                         .comparing(DaemonCrashIT::requireStrayFile));
-    }
-
-    @Test
-    @Tag("short")
-    void shouldRecoverFromSomeCrashesOfAnOrdinaryRun() throws Exception {
-        check(ORDINARY_RUN, Reach.SAMPLE);
     }
 
     @Test

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The way of a node from Proxmox VE 8 to 9, below a running service of the last version for Java 17.
- * On Debian 12 that version stays. The upgrade of Debian replaces Java, libfuse and systemd, and then
- * this version takes the mount over on Java 25.
+ * The way of a node from Proxmox VE 8 to 9, below a running service of the last version for Java
+ * 17. On Debian 12 that version stays. The upgrade of Debian replaces Java, libfuse and systemd,
+ * and then this version takes the mount over on Java 25.
  */
 @Timeout(3_600)
 @LongTest(Subject.SERVICE)
@@ -66,7 +66,9 @@ class DebianUpgradeIT {
     @Test
     void shouldGoOnServingWhileDebianAndJavaAreUpgraded() throws Exception {
         // given
-        apt("bookworm", "install --no-install-recommends default-jre-headless /shared/released.deb");
+        apt(
+                "bookworm",
+                "install --no-install-recommends default-jre-headless /shared/released.deb");
         system.sh(
                 """
                 jpmxcfs service install --yes
@@ -106,7 +108,8 @@ class DebianUpgradeIT {
         assertEquals("kept\n", system.sh("cat /etc/pve/probe"));
         system.sh("echo changed >/etc/pve/other && jpmxcfs health");
         String program =
-                system.sh("readlink /proc/$(systemctl show --value --property=MainPID jpmxcfs)/exe");
+                system.sh(
+                        "readlink /proc/$(systemctl show --value --property=MainPID jpmxcfs)/exe");
         assertTrue(program.contains(java), program);
     }
 

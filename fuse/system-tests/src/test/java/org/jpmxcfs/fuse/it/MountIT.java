@@ -152,12 +152,13 @@ class MountIT {
         return daemon.status().journal().syncs();
     }
 
+    /** In the foreground, or the launcher would make archives of classes beside the quick tier. */
     @Test
     @Tag("short")
     void shouldClearAwayTheMountOfADaemonThatDied() throws Exception {
         // given
         daemon = newDaemon();
-        daemon.start();
+        daemon.startInForeground();
         Files.writeString(daemon.mount("file"), "kept");
         writeOddFile();
         DataDirectory data = new DataDirectory(daemon.data());
@@ -170,7 +171,7 @@ class MountIT {
         CommandRun all = daemon.run("status");
 
         // when
-        daemon.start();
+        daemon.startInForeground();
 
         // then
         assertEquals(1, status.status());

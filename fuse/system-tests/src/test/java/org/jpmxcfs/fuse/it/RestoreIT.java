@@ -12,7 +12,6 @@ import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -76,7 +75,6 @@ class RestoreIT {
     }
 
     @Test
-    @Tag("short")
     void shouldHaveTheWholeTreeFromTheDataDirectoryOfAKilledDaemon() throws Exception {
         // given
         daemon.start();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The thread of a connection and its callers, with a pipe in Corosync's place. */
+@Tag("slow")
 class DispatcherTest {
     private static final int FOR_EVER = -1; // so that an event which nobody is told of is seen
     private static final long SECONDS_MAX = 50;
@@ -182,7 +183,6 @@ class DispatcherTest {
     }
 
     @RepeatedTest(200) // the one or the other is told of the end
-    @Tag("slow")
     void shouldEndWhileACallerWaits() throws Exception {
         // given
         CompletableFuture<Void> isInside = new CompletableFuture<>();

@@ -15,10 +15,12 @@ import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member promises a vote in term 3 and 10 entries, and then starts with some data directory. */
+@Tag("slow")
 class RollbackDetectorTest {
     private static final Ballot VOTE = new Ballot(3, 2);
 

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jpmxcfs.log.model.Refusal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The writes of a member whose disk is slow or fails, seen from its sequencer and its journal. */
+@Tag("slow")
 class StepWriterTest {
     @TempDir private Path directory;
 

@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.transport.pki.Certificates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -28,6 +29,7 @@ import tools.jackson.databind.JsonNode;
  * The JSON that a member of the last release, 3829dfda, sends and expects. It takes a peer without
  * {@code restartsChecksum}, {@code membersMax} or {@code linkCount} for an outdated one.
  */
+@Tag("slow")
 class ReleasedPeerTest {
     private static final String REPORT =
             """

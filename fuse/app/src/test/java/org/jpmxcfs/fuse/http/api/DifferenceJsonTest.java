@@ -10,9 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
+@Tag("slow")
 class DifferenceJsonTest {
     private static final int LINES_OF_LARGEST_FILE = (1 << 20) / 64;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class RequestUsersTest {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss Z").withZone(ZoneOffset.ofHours(2));
@@ -82,7 +83,6 @@ class RequestUsersTest {
         "1, API",
         "1 . . . . . . . . . . . ann, API"
     })
-    @Tag("slow")
     void shouldNameAUserOnlyIfNoOtherFits(String events, String expected) throws IOException {
         // when
         for (String event : events.split(" ", -1)) {
@@ -117,7 +117,6 @@ class RequestUsersTest {
         "ann access/acl user.cfg; ann access/acl user.cfg, ann ann",
         "ann nodes/node1/qemu/100/config sdn/mac-cache.json; bob cluster/sdn/zones, API"
     })
-    @Tag("slow")
     void shouldTellRequestsForRelatedFilesApart(String requests, String expected)
             throws IOException {
         // given

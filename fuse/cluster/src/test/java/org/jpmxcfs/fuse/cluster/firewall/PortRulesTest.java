@@ -12,9 +12,11 @@ import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class PortRulesTest {
     private static final LinkAddress FIRST = new LinkAddress(0, "203.0.113.1", 5410);
     private static final LinkAddress SECOND = new LinkAddress(1, "198.51.100.1", 5410);

@@ -31,9 +31,11 @@ import org.jpmxcfs.transport.pki.Pem;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.node.LinkStatus;
 import org.jpmxcfs.transport.raft.node.MarkFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ClusterFilesTest {
     private final SecureRandom random = new SecureRandom();
     private final Authority authority = Authority.create("home", random, InstantSource.system());

@@ -64,6 +64,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.node.ObjectNode;
 
+@Tag("slow")
 class EnrolmentTest {
     /** The lock that Proxmox\'s tools take, too. */
     private static final String CONF_LOCK = "priv/lock/file-corosync_conf";
@@ -632,7 +633,6 @@ class EnrolmentTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldAnswerAnyBytesWithARefusal() throws Exception {
         // given
         long seed = TestSeed.get();

@@ -21,9 +21,11 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class RemovalTest {
     /** The lock that Proxmox\'s tools take, too. */
     private static final String CONF_LOCK = "priv/lock/file-corosync_conf";

@@ -29,10 +29,12 @@ import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of a single node that wait for the same write. */
+@Tag("slow")
 class SharedWriteTest {
     private static final Outcome DONE = Outcome.done();
 

@@ -31,10 +31,12 @@ import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Histories that the real git takes in. */
+@Tag("slow")
 class FastExportTest {
     private static final String ON_A = "nodes/a/qemu-server/100.conf";
     private static final String ON_B = "nodes/b/qemu-server/100.conf";

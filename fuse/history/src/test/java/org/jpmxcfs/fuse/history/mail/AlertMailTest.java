@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which mails root gets, and when. Time passes only when a test says so. */
+@Tag("slow")
 class AlertMailTest {
     private static final String USERS = "user.cfg";
     private static final String KEYS = "priv/authorized_keys";
@@ -71,7 +72,6 @@ class AlertMailTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFoldFurtherChangesIntoOneMailAMinuteAlsoOverARestart() throws IOException {
         grant(0);
         pass(2);

@@ -14,10 +14,12 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which changes a subscriber gets, and when. Time passes only when a test says so. */
+@Tag("slow")
 class SubscriptionTest {
     private static final String DB = ClusterStory.vm("node1", 103);
     private static final String CREATED = "vm 103 db: created on node1";

@@ -25,9 +25,11 @@ import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ChangeMessageTest {
     private static final Author ALICE =
             new Author(4_294_967, Author.NO_LOGIN, 77, "pvedaemon")

@@ -16,11 +16,13 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 final class ClusterPortTest {
     private static final String PATH = "firewall/cluster.fw";
     private static final String AUTHORITY = "priv/jpmxcfs/ca.crt";

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What was revoked comes back only if its path is given. */
+@Tag("slow")
 class CredentialUndoTest {
     private static final String TOKEN = "priv/jpmxcfs/tokens/robot";
     private static final String INVITATION = "priv/jpmxcfs/invitations/c";

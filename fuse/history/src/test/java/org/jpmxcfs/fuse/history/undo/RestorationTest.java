@@ -24,6 +24,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a restore does with all that was created since, and how the history shows the restore. */
+@Tag("slow")
 class RestorationTest {
     private static final String WEB = "nodes/a/qemu-server/100.conf";
     private static final String NEW = "nodes/a/qemu-server/102.conf";

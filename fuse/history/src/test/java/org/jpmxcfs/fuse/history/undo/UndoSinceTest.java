@@ -16,10 +16,12 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The undo of all changes since a moment, and of several listed ones. */
+@Tag("slow")
 class UndoSinceTest {
     private static final String WEB = "nodes/a/qemu-server/100.conf";
     private static final String DB = "nodes/a/qemu-server/101.conf";

@@ -14,12 +14,14 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A name or number that was shown means the same entries in every later release. */
+@Tag("slow")
 class ChangeBoundsTest {
     /**
      * Name, first entry and number, as d4d2155e listed its recorded data. The last three are the

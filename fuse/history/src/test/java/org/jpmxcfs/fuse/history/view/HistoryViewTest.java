@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the view says of the things that people and Proxmox do. */
+@Tag("slow")
 class HistoryViewTest {
     private static final String DB = vm("node1", 103);
     private static final String CONFIG =
@@ -568,7 +569,6 @@ class HistoryViewTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldFindSettingsAndValuesThatAreTooManyToLookUp() throws IOException {
         String many =
                 IntStream.rangeClosed(0, ChangeSearch.IDS_MAX)

@@ -23,6 +23,7 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @ParameterizedClass
 @FieldSource("RECORDINGS")
+@Tag("slow")
 class ReleasedMemberTest {
     private static final long LAST_INDEX = 72;
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The history of a journal in which a transfer stands for lost entries. */
+@Tag("slow")
 class RepairedJournalTest {
     private static final String WEB = vm("node1", 100);
     private static final String MAIL = vm("node1", 101);
@@ -130,7 +131,6 @@ class RepairedJournalTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldUndoOnlyChangesWhoseEarlierContentIsKnown() throws IOException {
         bridge(lost);
 

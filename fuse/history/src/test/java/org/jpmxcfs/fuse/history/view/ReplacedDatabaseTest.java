@@ -13,12 +13,14 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No change continues across a replaced database, whose versions and locks are used again. */
+@Tag("slow")
 class ReplacedDatabaseTest {
     private static final String GUEST = vm("node1", 100);
 

@@ -23,6 +23,7 @@ import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The search over a history of varied changes, whose names and numbers are random. */
+@Tag("slow")
 class RowSearchTest {
     private static final String FIREWALL = "firewall/cluster.fw";
     private static final Random RANDOM = TestSeed.random();

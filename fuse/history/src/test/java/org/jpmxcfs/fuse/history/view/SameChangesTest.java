@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes that learn the same authors at other times show the same changes, with the same names. */
+@Tag("slow")
 class SameChangesTest {
     private static final int ACTION_COUNT = 80;
     private static final Instant START = Instant.parse("2024-11-22T15:00:00Z");
@@ -45,19 +46,16 @@ class SameChangesTest {
 
     @ParameterizedTest
     @MethodSource("histories")
-    @Tag("slow")
     void shouldGroupAlikeWheneverAuthorsArrive(int history) throws IOException {
         assertGroupedAlike(TestSeed.get() + history);
     }
 
     @Test
-    @Tag("slow")
     void shouldGroupAlikeIfAnOlderChangeTouchedAFileLast() throws IOException {
         assertGroupedAlike(123161065516619L);
     }
 
     @Test
-    @Tag("slow")
     void shouldGroupAlikeIfAChangeHasPassedToAnotherProcess() throws IOException {
         assertGroupedAlike(123161065516625L);
     }
@@ -71,7 +69,6 @@ class SameChangesTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldDivideWhatOnlyUnknownAuthorsHadJoined() throws IOException {
         try (ClusterStory story = new ClusterStory(dir)) {
             story.save(FILES.getFirst(), "cores: 1\n").later(Author.UNKNOWN);
@@ -90,7 +87,6 @@ class SameChangesTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNameAChangeThatHasLeftTheWindow() throws IOException {
         try (ClusterStory story = new ClusterStory(dir)) {
             long saved = story.by(Author.UNKNOWN).save("user.cfg", "group:ops:::\n").lastIndex();

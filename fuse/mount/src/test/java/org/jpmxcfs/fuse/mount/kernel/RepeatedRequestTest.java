@@ -16,12 +16,14 @@ import org.jpmxcfs.fuse.mount.kernel.protocol.Negotiation;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Opcode;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.fuse.testing.Until;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A request whose change a killed process has made, without an answer. */
 @Timeout(600)
+@Tag("slow")
 class RepeatedRequestTest {
     private static final int AF_UNIX = 1;
     private static final int SOCK_SEQPACKET = 5;

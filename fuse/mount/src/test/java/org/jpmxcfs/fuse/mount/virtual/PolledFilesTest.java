@@ -18,10 +18,12 @@ import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** The files that every client asks for all the time keep their text, but never a stale one. */
+@Tag("slow")
 class PolledFilesTest {
     private final Tree tree =
             new TreeLoader().load(inode -> new byte[0], new LockTable(() -> 0), 1 << 20);

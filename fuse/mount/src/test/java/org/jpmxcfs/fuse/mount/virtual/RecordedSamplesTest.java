@@ -18,9 +18,11 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The virtual files, byte for byte as recorded from pmxcfs 9.1.6. */
+@Tag("slow")
 class RecordedSamplesTest {
     private static final long STARTED = 1795364846;
 

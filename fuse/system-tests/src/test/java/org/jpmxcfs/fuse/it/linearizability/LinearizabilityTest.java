@@ -14,11 +14,13 @@ import org.jpmxcfs.fuse.it.linearizability.Action.Remove;
 import org.jpmxcfs.fuse.it.linearizability.Action.Rename;
 import org.jpmxcfs.fuse.it.linearizability.Action.Resize;
 import org.jpmxcfs.log.TestSeed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The checker on histories whose answer is known; A and B are nodes. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class LinearizabilityTest {
     private static final int A = 1;
     private static final int B = 2;

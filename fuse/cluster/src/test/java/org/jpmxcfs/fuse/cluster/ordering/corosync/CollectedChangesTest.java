@@ -29,10 +29,12 @@ import org.jpmxcfs.transport.corosync.wire.Epoch;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
 import org.jpmxcfs.transport.corosync.wire.GroupMember;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes that Corosync has delivered together share a write, with the same results. */
+@Tag("slow")
 class CollectedChangesTest {
     private static final GroupMember SELF = new GroupMember(2, 20);
     private static final GroupMember OTHER = new GroupMember(1, 10);

@@ -18,10 +18,12 @@ import org.jpmxcfs.transport.corosync.wire.GroupMember;
 import org.jpmxcfs.transport.corosync.wire.WireRow;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of a Corosync cluster whose journal has no space, and then has some again. */
+@Tag("slow")
 class FullDiskTest {
     private static final GroupMember SELF = new GroupMember(2, 20);
     private static final GroupMember OTHER = new GroupMember(1, 10);

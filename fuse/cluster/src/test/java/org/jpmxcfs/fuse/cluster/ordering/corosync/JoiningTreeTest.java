@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a node that has begun without a tree accepts changes, and which tree it has then. */
+@Tag("slow")
 class JoiningTreeTest {
     @TempDir private Path dir;
     private long former;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class ClusterVerificationTest {
     private static final int OWN = 1;
 
@@ -54,7 +55,6 @@ class ClusterVerificationTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotAnswerARequestThatARedactionHasFollowed(@TempDir Path dataDir)
             throws IOException {
         try (StoredNode node = StoredNode.open(dataDir)) {

@@ -20,9 +20,11 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class MemberConfigTest {
     private static final Member ONE = new Member(1, "n1", "10.0.0.1", 5410, true);
     private static final Member TWO = new Member(2, "n2", "10.0.0.2", 5410, true);

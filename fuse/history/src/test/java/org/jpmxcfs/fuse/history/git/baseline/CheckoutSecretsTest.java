@@ -12,10 +12,12 @@ import java.util.Set;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a checkout keeps from git and from other users. */
+@Tag("slow")
 class CheckoutSecretsTest {
     private static final String KEY =
             "-----BEGIN PRIVATE KEY-----\nMadeUpOne\nMadeUpTwo\n-----END PRIVATE KEY-----\n";

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is asked of Proxmox's API. A script stands in for pvesh, and leaves a given file. */
+@Tag("slow")
 class PlanWriterTest {
     private static final String GUEST = "nodes/a/qemu-server/103.conf";
     private static final String DISK = "nas:103/vm-103-disk-1.raw";
@@ -143,7 +144,6 @@ class PlanWriterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldNotCallItDoneIfTheSettingsAreNotAsPlanned() throws IOException {
         String trouble = write("cores: 4\n", "cores: 2\n", "cores: 4\n", 0).orElseThrow();
 
@@ -295,7 +295,6 @@ class PlanWriterTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldTakeBackTheSideEffectsOfARequestAndKeepOtherObjects() throws IOException {
         String job = "vzdump: j\n\tschedule %s\n\tpool p1\n";
         String other = "\nvzdump: k\n\tall 1\n";
