@@ -23,27 +23,28 @@ final class ClusterCrashIT extends CrashTests {
     @Override
     protected List<Procedure> procedures() {
         Step join = ClusterCrashIT::join;
-        Step leave = NodeSteps::leaveCluster;
         Step catchUp = ClusterCrashIT::catchUp;
         return List.of(
                 Procedure.of("cluster join", ClusterCrashIT::invite, join)
                         .recoveredBy(ClusterCrashIT::finishJoin),
+                Procedure.of("a snapshot from the leader", ClusterCrashIT::outrunNode1, catchUp)
+                        .recoveredBy(ClusterCrashIT::startAll));
+    }
+
+    @Override
+    protected List<Procedure> rareProcedures() {
+        Step leave = NodeSteps::leaveCluster;
+        Step catchUp = ClusterCrashIT::catchUp;
+        return List.of(
                 Procedure.of(
                                 "cluster leave before the first start",
                                 ClusterCrashIT::joinOnly,
                                 leave)
                         .recoveredBy(leave.then(CrashMachine::start))
                         .durable(),
-                Procedure.of("a snapshot from the leader", ClusterCrashIT::outrunNode1, catchUp)
-                        .recoveredBy(ClusterCrashIT::startAll),
                 Procedure.of("a member's lost tree", ClusterCrashIT::loseTree, catchUp)
                         .saying("copies the tree of another member")
-                        .recoveredBy(ClusterCrashIT::startAll));
-    }
-
-    @Override
-    protected List<Procedure> rareProcedures() {
-        return List.of(
+                        .recoveredBy(ClusterCrashIT::startAll),
                 Procedure.of(
                                 "a member's lost tree with a log",
                                 ClusterCrashIT::loseTreeWithLog,

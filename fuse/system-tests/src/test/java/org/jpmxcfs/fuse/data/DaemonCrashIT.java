@@ -33,9 +33,9 @@ final class DaemonCrashIT extends CrashTests {
 
     private static final String STRAY_CONTENT = "written without a mount\n";
 
-    private static final List<String> RELEASES =
+    /** The releases between the oldest and the newest of {@link #procedures}. */
+    private static final List<String> OTHER_RELEASES =
             List.of(
-                    "32f0288",
                     "45191f5",
                     "67033f2",
                     "9107b0f1",
@@ -43,8 +43,7 @@ final class DaemonCrashIT extends CrashTests {
                     "d4d2155e",
                     "b708057f",
                     "archive-1",
-                    "cc407538",
-                    "ef56f7e1");
+                    "cc407538");
 
     @Override
     protected List<Procedure> procedures() {
@@ -63,28 +62,34 @@ final class DaemonCrashIT extends CrashTests {
                                 DaemonCrashIT::fillHistory,
                                 DaemonCrashIT::outgrowHistory)
                         .comparing(machine -> NodeSteps.verifyHistory(machine, NODE1)));
-        for (String release : RELEASES) {
-            procedures.add(
-                    Procedure.of(
-                            "the upgrade from " + release,
-                            machine -> unpack(release, machine),
-                            machine -> NodeSteps.runOnce(machine, "upgraded.cfg")));
-        }
-        for (String release : List.of("ef56f7e1-member", "3bafdc28-member")) {
-            Step start = machine -> machine.start(NODE2);
-            procedures.add(
-                    Procedure.of(
-                                    "the upgrade from " + release,
-                                    m -> unpackAsNode2(release, m),
-                                    start)
-                            .recoveredBy(start)
-                            .endingReadOnly());
-        }
+        procedures.addAll(
+                List.of(upgrade("32f0288"), upgrade("ef56f7e1"), memberUpgrade("ef56f7e1-member")));
         return procedures;
+    }
+
+    private static Procedure upgrade(String release) {
+        return Procedure.of(
+                "the upgrade from " + release,
+                machine -> unpack(release, machine),
+                machine -> NodeSteps.runOnce(machine, "upgraded.cfg"));
+    }
+
+    private static Procedure memberUpgrade(String release) {
+        Step start = machine -> machine.start(NODE2);
+        return Procedure.of("the upgrade from " + release, m -> unpackAsNode2(release, m), start)
+                .recoveredBy(start)
+                .endingReadOnly();
     }
 
     @Override
     protected List<Procedure> rareProcedures() {
+        List<Procedure> procedures = new ArrayList<>(rareRuns());
+        OTHER_RELEASES.forEach(release -> procedures.add(upgrade(release)));
+        procedures.add(memberUpgrade("3bafdc28-member"));
+        return procedures;
+    }
+
+    private static List<Procedure> rareRuns() {
         Step create = NodeSteps::createNode;
         return List.of(
                 Procedure.of(

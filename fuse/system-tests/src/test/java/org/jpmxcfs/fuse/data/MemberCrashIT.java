@@ -38,8 +38,6 @@ final class MemberCrashIT extends CrashTests {
         Step start = CrashMachine::start;
         Step member = MemberCrashIT::createMember;
         Step create = MemberCrashIT::create;
-        Step leave = NodeSteps::leaveCluster;
-        Step recover = MemberCrashIT::recover;
         Step besideCorosync = member.then(MemberCrashIT::startCorosync);
         Step toCorosync = machine -> switchTo(machine, "corosync");
         Step toRaft = machine -> switchTo(machine, "raft");
@@ -48,22 +46,10 @@ final class MemberCrashIT extends CrashTests {
                         .recoveredBy(create.then(start))
                         .durable(),
                 Procedure.of("a member's restart and stop", member, MemberCrashIT::restartAndStop),
-                Procedure.of("a member's hand edit", member.then(MemberCrashIT::edit), start)
-                        .saying("was changed by another program", "rebuilt from the journal"),
-                Procedure.of("a member's deleted file", member, MemberCrashIT::deleteAuthority)
-                        .recoveredBy(MemberCrashIT::restoreAuthority),
                 Procedure.of(
                         "a member's full disk",
                         member.then(MemberCrashIT::fillDisk),
                         machine -> NodeSteps.runOnce(machine, "full.cfg")),
-                Procedure.of("cluster leave", member, leave)
-                        .recoveredBy(leave.then(start))
-                        .durable(),
-                Procedure.of("cluster recover", member, recover)
-                        .recoveredBy(recover.then(start))
-                        .durable(),
-                Procedure.of("the switch to Corosync", besideCorosync, toCorosync)
-                        .recoveredBy(toCorosync),
                 Procedure.of(
                                 "the switch to Raft",
                                 besideCorosync.then(toCorosync).then(CrashMachine::stop),
@@ -75,10 +61,26 @@ final class MemberCrashIT extends CrashTests {
     protected List<Procedure> rareProcedures() {
         Step start = CrashMachine::start;
         Step member = MemberCrashIT::createMember;
+        Step leave = NodeSteps::leaveCluster;
+        Step recover = MemberCrashIT::recover;
+        Step besideCorosync = member.then(MemberCrashIT::startCorosync);
+        Step toCorosync = machine -> switchTo(machine, "corosync");
         Step clear = CrashMachine::clearOptions;
         Step alone = CrashMachine::serveAlone;
         Step restore = machine -> NodeSteps.restore(machine, "--new-cluster=other");
         return List.of(
+                Procedure.of("a member's hand edit", member.then(MemberCrashIT::edit), start)
+                        .saying("was changed by another program", "rebuilt from the journal"),
+                Procedure.of("a member's deleted file", member, MemberCrashIT::deleteAuthority)
+                        .recoveredBy(MemberCrashIT::restoreAuthority),
+                Procedure.of("cluster leave", member, leave)
+                        .recoveredBy(leave.then(start))
+                        .durable(),
+                Procedure.of("cluster recover", member, recover)
+                        .recoveredBy(recover.then(start))
+                        .durable(),
+                Procedure.of("the switch to Corosync", besideCorosync, toCorosync)
+                        .recoveredBy(toCorosync),
                 Procedure.of(
                                 "the renewal of a certificate",
                                 member.then(MemberCrashIT::shortenCertificate),

@@ -51,10 +51,37 @@ final class StartCrashIT extends CrashTests {
 
     @Override
     protected List<Procedure> procedures() {
-        Step alone = machine -> writeHostConf(machine, "node1");
         Step withOthers = machine -> writeHostConf(machine, "node1", "node2");
         Step deleteDatabase = machine -> Files.delete(machine.data().database());
         Step edit = StartCrashIT::editByHand;
+        return List.of(
+                start("a database that pmxcfs has changed", StartCrashIT::changeAsPmxcfs)
+                        .saying("was changed by another program: 1 changed, 0 added, 0 removed"),
+                start("a hand edit", withOthers.then(edit))
+                        .saying("was changed by another program: 1 changed, 0 added, 0 removed"),
+                start("a missing database", deleteDatabase)
+                        .saying("was missing", "rebuilt from the journal", "nothing is lost"),
+                start("an older database after a kill", StartCrashIT::putOlderCopyBackAfterKill)
+                        .saying("was replaced by an older copy: 0 changed, 0 added, 2 removed"),
+                start("a log that cannot be folded", StartCrashIT::destroyDatabaseAfterKill)
+                        .saying("rebuilt from the journal")
+                        .comparing(this::requireKeptLog),
+                start("a damaged row after a kill", StartCrashIT::damageRowAfterKill)
+                        .saying("was damaged", "rebuilt from the journal"),
+                start("a damaged journal", this::damageJournal)
+                        .saying("a record fails its checksum", "no change is missing in that tree")
+                        .recoveredBy(StartCrashIT::startAndRepair),
+                start("an unpacked backup", StartCrashIT::unpackBackup)
+                        .saying("truncate the journal after entry", "are lost"),
+                start("half an entry", StartCrashIT::leaveHalfAnEntry)
+                        .saying("after a power failure, the journal continues after entry"));
+    }
+
+    @Override
+    protected List<Procedure> rareProcedures() {
+        Step alone = machine -> writeHostConf(machine, "node1");
+        Step withOthers = machine -> writeHostConf(machine, "node1", "node2");
+        Step deleteDatabase = machine -> Files.delete(machine.data().database());
         return List.of(
                 start("a new node with the machine's file", alone.then(this::deleteData))
                         .endingReadOnly(),
@@ -62,12 +89,6 @@ final class StartCrashIT extends CrashTests {
                         .saying("There is no journal beside"),
                 start("a database of pmxcfs", this::keepOnlyDatabaseOfPmxcfs)
                         .saying("There is no journal beside"),
-                start("a database that pmxcfs has changed", StartCrashIT::changeAsPmxcfs)
-                        .saying("was changed by another program: 1 changed, 0 added, 0 removed"),
-                start("a hand edit", withOthers.then(edit))
-                        .saying("was changed by another program: 1 changed, 0 added, 0 removed"),
-                start("a missing database", deleteDatabase)
-                        .saying("was missing", "rebuilt from the journal", "nothing is lost"),
                 start(
                                 "a missing database of a node that joins",
                                 withOthers
@@ -79,35 +100,16 @@ final class StartCrashIT extends CrashTests {
                         .saying("starts with a new tree"),
                 start("an older database", StartCrashIT::putOlderCopyBack)
                         .saying("was replaced by an older copy: 0 changed, 0 added, 1 removed"),
-                start("an older database after a kill", StartCrashIT::putOlderCopyBackAfterKill)
-                        .saying("was replaced by an older copy: 0 changed, 0 added, 2 removed"),
                 start("an unreadable database", m -> Files.writeString(m.data().database(), "x"))
                         .saying("cannot be read", "rebuilt from the journal", "nothing is lost"),
-                start("a log that cannot be folded", StartCrashIT::destroyDatabaseAfterKill)
-                        .saying("rebuilt from the journal")
-                        .comparing(this::requireKeptLog),
-                start("a damaged row after a kill", StartCrashIT::damageRowAfterKill)
-                        .saying("was damaged", "rebuilt from the journal"),
                 start("a missing journal", this::deleteJournal)
                         .saying("There is no journal beside"),
-                start("a damaged journal", this::damageJournal)
-                        .saying("a record fails its checksum", "no change is missing in that tree")
-                        .recoveredBy(StartCrashIT::startAndRepair),
                 start("a missing middle segment", this::loseMiddleSegment)
                         .saying(
                                 "the segment before this file is missing",
                                 "by a gap in the history"),
                 start("a missing newest segment", StartCrashIT::loseNewestSegment)
                         .saying("was newer than the damaged journal"),
-                start("an unpacked backup", StartCrashIT::unpackBackup)
-                        .saying("truncate the journal after entry", "are lost"),
-                start("half an entry", StartCrashIT::leaveHalfAnEntry)
-                        .saying("after a power failure, the journal continues after entry"));
-    }
-
-    @Override
-    protected List<Procedure> rareProcedures() {
-        return List.of(
                 start("an observer's history on another disk", StartCrashIT::giveHistoryToObserver),
                 start("a report of entries that the journal lacks", StartCrashIT::reportTooFar)
                         .comparing(StartCrashIT::requireRewoundReport));
