@@ -27,8 +27,8 @@ import org.objectweb.asm.Opcodes;
  * classes, and writes down what the application consists of.
  *
  * <p>Class files of Java 5 (version 49: picocli, ASM, jnr-x86asm) carry no stack maps. The virtual
- * machine verifies them anew at each start, slowly, and JDK 17 never archives them; that is 0.3 s
- * of CPU for each start. They are rewritten to version 52 with the same code and its stack maps.
+ * machine would verify them at each start, slowly, since it caches no such class as verified. They
+ * are rewritten to version 52 with the same code and its stack maps.
  *
  * <p>Native parts for other systems, 10 MB of them, are left out.
  *
