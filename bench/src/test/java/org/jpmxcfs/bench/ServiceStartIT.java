@@ -13,11 +13,14 @@ import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** {@code bench/service/start.pl} gives each command a control group, and leaves none behind. */
+@LongTest(Subject.BENCH)
 class ServiceStartIT {
     private static final String PRINT_GROUP = "sed -n 's/^0:://p' /proc/self/cgroup";
 

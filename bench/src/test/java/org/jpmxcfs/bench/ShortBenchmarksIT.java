@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import org.jpmxcfs.bench.jmh.Cost;
 import org.jpmxcfs.bench.jmh.CostProfiler;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openjdk.jmh.annotations.Mode;
@@ -22,6 +24,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
  * benchmark of a mount. {@link ShortNodesIT}, {@link ShortScaleIT} and {@link ShortWritesIT} run in
  * {@code .ci/run long}.
  */
+@LongTest(Subject.BENCH)
 class ShortBenchmarksIT {
     /** The launcher shows lines with this word among those of all tests. */
     static final String PREFIX = "BENCH ";

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Random;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,7 @@ class DiskFullIT {
 
     @ParameterizedTest
     @EnumSource(value = LoopDisk.Kind.class, names = "EXT4")
+    @LongTest(Subject.STORAGE)
     void shouldRefuseWithoutLossWhenFilledThroughTheMount(LoopDisk.Kind kind) throws Exception {
         // given
         makeDisk(kind);
@@ -154,6 +157,7 @@ class DiskFullIT {
     @EnumSource(
             value = LoopDisk.Kind.class,
             names = {"EXT4", "XFS"})
+    @LongTest(Subject.STORAGE)
     void shouldRefuseNothingWhileThereIsHistoryToGiveUp(LoopDisk.Kind kind) throws Exception {
         // given
         makeDisk(kind);
@@ -199,6 +203,7 @@ class DiskFullIT {
     }
 
     @Test
+    @LongTest(Subject.STORAGE)
     void shouldGiveUpHistoryOnBtrfsWhereThatFreesSpace() throws Exception {
         // given
         makeDisk(LoopDisk.Kind.BTRFS);
@@ -214,6 +219,7 @@ class DiskFullIT {
     }
 
     @Test
+    @LongTest(Subject.STORAGE)
     void shouldAdviseFreeingSpaceWhenTheFirstStartFindsNone() throws Exception {
         // given
         makeDisk(LoopDisk.Kind.XFS);

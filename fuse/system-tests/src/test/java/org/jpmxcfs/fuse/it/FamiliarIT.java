@@ -23,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.ShellWord;
@@ -44,6 +46,7 @@ class FamiliarIT {
     }
 
     @Test
+    @LongTest(Subject.MOUNT)
     void shouldShowNoBareDirectoryBetweenADaemonThatDiedAndTheNextOne() throws Exception {
         // given
         daemon.start();
@@ -100,6 +103,7 @@ class FamiliarIT {
 
     /** As a container or a hardened service has it, which was started while this was mounted. */
     @Test
+    @LongTest(Subject.MOUNT)
     void shouldUnmountWhereAnotherNamespaceHasACopyOfTheMount() throws Exception {
         // given
         daemon.start();
@@ -128,6 +132,7 @@ class FamiliarIT {
     }
 
     @Test
+    @LongTest(Subject.MOUNT)
     void shouldLeaveNothingBehindWhenToldToStopWhileItStarts() throws Exception {
         // given
         daemon.launchInForeground();
@@ -291,6 +296,7 @@ class FamiliarIT {
     }
 
     @Test
+    @LongTest(Subject.MOUNT)
     void shouldUnmountBesideAClientThatComesAndGoes() throws IOException {
         // given: there is a file open nearly all the time
         daemon.start();

@@ -12,10 +12,13 @@ import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.util.ShellWord;
 import org.junit.jupiter.api.Test;
 
 /** On a machine whose {@code /proc} hides processes, as guides for hardening advise. */
+@LongTest(Subject.SERVICE)
 class HiddenProcessesIT {
     private static final String CAPABILITIES = "CapabilityBoundingSet=";
 

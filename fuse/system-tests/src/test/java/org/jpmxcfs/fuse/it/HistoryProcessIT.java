@@ -21,6 +21,8 @@ import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.Polling;
@@ -171,6 +173,7 @@ class HistoryProcessIT {
     }
 
     @Test
+    @LongTest(Subject.HISTORY)
     void shouldAnswerHealthAndCommandsWhileItIsFrozenAndEndItWithTheDaemon() throws IOException {
         ProcessHandle history = daemon.historyProcess();
         signal("STOP", history);
@@ -187,6 +190,7 @@ class HistoryProcessIT {
     }
 
     @Test
+    @LongTest(Subject.HISTORY)
     void shouldRunHealthWithoutItAndSayThatTheLastCheckIsOutdated() throws IOException {
         Until.holds("a check", () -> !healthWithoutJava().out().contains("not checked"));
         Files.writeString(javaOptions, "-XX:+NoSuchOption");
@@ -221,6 +225,7 @@ class HistoryProcessIT {
     }
 
     @Test
+    @LongTest(Subject.HISTORY)
     void shouldGiveWayToTheDaemonAndHoldNothingOfIt() throws Exception {
         ProcessHandle history = daemon.historyProcess();
         Path proc = Path.of("/proc/" + history.pid());

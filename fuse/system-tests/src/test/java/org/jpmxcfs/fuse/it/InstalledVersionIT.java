@@ -11,6 +11,8 @@ import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,6 +58,7 @@ class InstalledVersionIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @LongTest(Subject.SERVICE)
     void shouldServeFromTheTarballToThePackageAndToANewerOne(boolean isMember) throws Exception {
         // given
         bootWithAnOlderTarball();
@@ -95,6 +98,7 @@ class InstalledVersionIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldTakeOverOnAWitnessThatHasNoMount() throws IOException {
         // given
         BootedNodes nodes = BootedNodes.of(InstalledVersionIT.class, 2);
@@ -115,6 +119,7 @@ class InstalledVersionIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldGoToANewerTarballAndKeepItsEditedUnit() throws Exception {
         // given
         bootWithAnOlderTarball();

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * them, and under Proxmox's HA on all. {@code -Djpmxcfs.kills=N} kills more often.
  */
 @Timeout(1_800)
+@LongTest(Subject.SERVICE)
 class KilledMemberIT {
     private static final int NODES = 3;
     private static final int KILLS = Integer.getInteger("jpmxcfs.kills", 3);

@@ -11,6 +11,8 @@ import java.util.List;
 import org.jpmxcfs.fuse.machine.libc.ResidentMemory;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a host that is short of memory can take from a daemon, as the kernel reports it. */
+@LongTest(Subject.MOUNT)
 class LockedMemoryIT {
     private static final int LARGE_FILES = 40;
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage");

@@ -29,6 +29,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.transport.FreePort;
 import org.jpmxcfs.transport.pki.Authority;
 import org.jpmxcfs.transport.pki.Keys;
@@ -209,6 +211,7 @@ class MetricsIT {
     }
 
     @Test
+    @LongTest(Subject.WEB)
     void shouldServeThePageToOtherMachinesOnceItHasACertificate() throws Exception {
         // given
         int pagePort = FreePort.next();

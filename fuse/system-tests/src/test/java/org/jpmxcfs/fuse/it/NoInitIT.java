@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.util.ShellWord;
 import org.junit.jupiter.api.Test;
 
 /** In a container whose first process is no init: nobody collects a daemon that has ended. */
+@LongTest(Subject.SERVICE)
 class NoInitIT {
     private static final String FIRST_PROCESS =
             "exec 'sh', '-c', $ARGV[0] unless $child = fork; waitpid $child, 0; exit $? >> 8";

@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import org.jpmxcfs.fuse.cluster.rename.NodeRename;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Test;
 
 /** A renaming that was killed when the node ran already under its new name. */
+@LongTest(Subject.SERVICE)
 class NodeRenameIT {
     @Test
     void shouldFinishOnceWhatWasKilledBeforeTheOtherServicesWereRestarted() throws IOException {

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The observer's unit among stand-ins for those of Proxmox. It needs no pmxcfs. */
+@LongTest(Subject.OBSERVER)
 class ObserverRebootIT {
     /** The guests stop once the observer has ended or is waiting for them, and note its state. */
     private static final String INSTALL =

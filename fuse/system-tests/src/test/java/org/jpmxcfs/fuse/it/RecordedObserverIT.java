@@ -11,6 +11,8 @@ import java.util.List;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -140,6 +142,7 @@ class RecordedObserverIT {
     }
 
     @Test
+    @LongTest(Subject.OBSERVER)
     void shouldStartAndStopWhilePmxcfsHangsAndLeaveItsHistoryReadable() throws Exception {
         // given
         Process first = machine.observe();

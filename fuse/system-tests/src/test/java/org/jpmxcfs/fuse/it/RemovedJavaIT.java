@@ -11,10 +11,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.util.ShellWord;
 import org.junit.jupiter.api.Test;
 
 /** What {@code health} says when the Java of a running daemon is updated or removed. */
+@LongTest(Subject.SERVICE)
 class RemovedJavaIT {
     private static final Path INSTALLED = Path.of(System.getProperty("java.home"));
 

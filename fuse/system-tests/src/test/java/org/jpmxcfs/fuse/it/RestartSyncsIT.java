@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.BackgroundSync;
 import org.jpmxcfs.transport.FreePort;
@@ -69,6 +71,7 @@ final class RestartSyncsIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldBeginNoSyncOnARaftMember() throws Exception {
         daemon = Daemon.member(Workplace.fresh(getClass()).resolve("node1"), List.of(), "node1");
         daemon.runOnData(

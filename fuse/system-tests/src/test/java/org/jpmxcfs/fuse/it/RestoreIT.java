@@ -10,6 +10,8 @@ import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,7 @@ class RestoreIT {
     }
 
     @Test
+    @LongTest(Subject.STORAGE)
     void shouldHaveTheWholeTreeFromConfigDbAloneAfterAnUmount() throws Exception {
         // given
         daemon.start();

@@ -12,6 +12,8 @@ import java.util.List;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.ShellWord;
 import org.junit.jupiter.api.AfterEach;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code /etc/default/jpmxcfs} as people write it, and the commands that replace its options. */
+@LongTest(Subject.SERVICE)
 class SettingsFileIT {
     private static final String OPTIONS = "--metrics=9100 --history=3y";
 

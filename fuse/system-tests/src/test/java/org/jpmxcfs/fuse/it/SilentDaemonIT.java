@@ -14,6 +14,8 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.transport.ipc.RunningProcess;
 import org.junit.jupiter.api.AutoClose;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * in use. Here it is stopped, which is as slow as can be on any machine.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@LongTest(Subject.SERVICE)
 class SilentDaemonIT {
     /** The daemon of the system would be meant where there is one. */
     private static final String LOG_OF_ANY =

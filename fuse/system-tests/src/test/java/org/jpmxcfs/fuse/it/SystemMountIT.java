@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,7 @@ class SystemMountIT {
 
     /** The end of the recipe that takes a node out of its cluster. */
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldEndByTheNameThatItWasStartedByAndStartAgainAtOnce() throws IOException {
         List<String> facts =
                 facts(
@@ -87,6 +90,7 @@ class SystemMountIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldBeFoundAsPmxcfsWhenItIsTheService() throws IOException {
         List<String> facts =
                 facts(
@@ -165,6 +169,7 @@ class SystemMountIT {
 
     /** A log in memory can fill the directory; that must not end the mount. */
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldServeWhereRunAndTheLogAreFull() throws IOException {
         List<String> facts =
                 facts(
@@ -184,6 +189,7 @@ class SystemMountIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldServeWhereStrayFilesCannotBeMovedAway() throws IOException {
         List<String> facts =
                 facts(

@@ -23,6 +23,8 @@ import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.Steps;
 import org.jpmxcfs.fuse.it.linearizability.HistoryFile;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterEach;
@@ -131,6 +133,7 @@ class ClusterFaultIT {
     }
 
     @Test
+    @LongTest(Subject.RAFT)
     void shouldGoOnAndNameTheCauseWhileTheSwitchDropsLargePackets() throws Exception {
         Member member = cluster.others(cluster.awaitLeader()).get(0);
         try {

@@ -24,6 +24,8 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AutoClose;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 /** A cluster that begins with one full node, grows to three and shrinks again. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest(Subject.RAFT)
 class ClusterGrowthIT {
     /** Together they need three parts of a snapshot, which is compressed. */
     private static final int FILES = Integer.getInteger("cluster.files", 400);

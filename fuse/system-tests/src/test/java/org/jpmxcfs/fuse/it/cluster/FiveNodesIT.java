@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.ipc.qb.QbClient;
@@ -31,6 +33,7 @@ import tools.jackson.databind.JsonNode;
 /** Five nodes that serve Proxmox's tools: what they share, and what two of them cannot stop. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest(Subject.RAFT)
 class FiveNodesIT {
     private static final String SERVICE = "jpmxcfs-five";
     private static final int ENOENT = -2;

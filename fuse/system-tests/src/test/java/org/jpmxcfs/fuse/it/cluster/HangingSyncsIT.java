@@ -16,6 +16,8 @@ import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.testing.Checkout;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +70,7 @@ class HangingSyncsIT {
     }
 
     @Test
+    @LongTest(Subject.RAFT)
     void shouldServeAsAFollowerAfterARestartAndAKill() throws Exception {
         try (Cluster cluster = Cluster.of(HangingSyncsIT.class, 3)) {
             // given

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.it.WakeUps;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Test;
 
 /** What members do while nobody uses them. */
+@LongTest(Subject.RAFT)
 class IdleMembersIT {
     /**
      * The leader in 20 seconds: 133 heartbeats, as many answers if its two followers answer in

@@ -13,6 +13,8 @@ import org.jpmxcfs.fuse.it.LargeSaves;
 import org.jpmxcfs.fuse.it.LoopDisk;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** A Raft cluster of three, in which the real disk of one member hangs or is full. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest(Subject.RAFT)
 class MemberDiskIT {
     private static final long DISK_BYTES = 96 << 20;
     private static final int CRITICAL = 2;

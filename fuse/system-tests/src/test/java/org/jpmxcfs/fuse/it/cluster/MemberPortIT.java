@@ -7,11 +7,14 @@ import java.net.ServerSocket;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A member's port is taken, by the member that it is a copy of or by a local user. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@LongTest(Subject.RAFT)
 class MemberPortIT {
     private static final int PORT = 5410;
 

@@ -10,6 +10,8 @@ import java.util.List;
 import org.jpmxcfs.fuse.it.ObservedMachine;
 import org.jpmxcfs.fuse.it.RecordedPmxcfs;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** The web UI in a real browser, while its observer does not record or does not answer. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@LongTest(Subject.WEB)
 class OutdatedPageIT {
     private static final String SITE = "http://127.0.0.1:5411/#/";
     private static final String STEP = "2-edit";

@@ -12,12 +12,15 @@ import java.util.List;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Changes on trial in a cluster of three of the program's own. */
+@LongTest(Subject.HISTORY)
 class TrialIT {
     private static Cluster cluster;
 

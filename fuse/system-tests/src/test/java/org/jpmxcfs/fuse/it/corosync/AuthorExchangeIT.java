@@ -16,12 +16,15 @@ import org.jpmxcfs.fuse.status.JsonDefaults;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The nodes of a Corosync cluster tell each other who has made their changes. */
+@LongTest(Subject.COROSYNC)
 class AuthorExchangeIT {
     private static final JsonMapper JSON = JsonDefaults.builder().build();
 

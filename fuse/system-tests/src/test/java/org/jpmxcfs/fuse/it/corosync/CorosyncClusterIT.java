@@ -23,6 +23,8 @@ import org.jpmxcfs.fuse.it.cluster.Recorder;
 import org.jpmxcfs.fuse.it.cluster.Recording;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterAll;
@@ -360,6 +362,7 @@ class CorosyncClusterIT {
     }
 
     @Test
+    @LongTest(Subject.COROSYNC)
     void shouldTakeNoChangeInEitherHalfOfTheCluster() throws Exception {
         // given
         patiently(() -> Files.writeString(cluster.node(1).path("whole"), "x"));
@@ -388,6 +391,7 @@ class CorosyncClusterIT {
     }
 
     @Test
+    @LongTest(Subject.COROSYNC)
     void shouldKeepOneTreeWhileOneOfTwentyPacketsIsLost() throws Exception {
         // given
         for (CorosyncNode node : cluster.nodes()) {

@@ -18,12 +18,15 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.status.CorosyncStatus;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of {@code corosync.conf} on three nodes when it is changed in the tree. */
+@LongTest(Subject.COROSYNC)
 class CorosyncConfigurationIT {
     private static final int COUNT = 3;
     private static final int CHANGES = Integer.getInteger("corosync.changes", COUNT);

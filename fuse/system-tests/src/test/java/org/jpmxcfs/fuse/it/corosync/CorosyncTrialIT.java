@@ -12,9 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.Test;
 
 /** Changes on trial in clusters of Corosync, also beside nodes of pmxcfs. */
+@LongTest(Subject.COROSYNC)
 class CorosyncTrialIT {
     private static final int COUNT = 3;
 

@@ -15,6 +15,8 @@ import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.corosync.ProxmoxHost.Program;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The procedures by which Proxmox clusters are made, changed, left and restored. Where a program of
  * pmxcfs is at hand, also in clusters of both programs.
  */
+@LongTest(Subject.COROSYNC)
 class ProceduresIT {
     @AutoClose private ProxmoxCluster cluster;
     private List<ProxmoxHost> hosts;

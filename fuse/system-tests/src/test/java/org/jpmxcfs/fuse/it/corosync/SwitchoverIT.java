@@ -38,6 +38,8 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Mode;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.DaemonThreads;
@@ -57,6 +59,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * by itself too; in their order, each finds the engine that it needs.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongTest(Subject.COROSYNC)
 class SwitchoverIT {
     private static final int COUNT = Integer.getInteger("switchover.nodes", 3);
 

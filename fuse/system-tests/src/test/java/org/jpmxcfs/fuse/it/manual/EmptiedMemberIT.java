@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Test;
 
 /** The advice for a node without a tree, on a machine whose corosync.conf names other nodes. */
+@LongTest(Subject.RAFT)
 class EmptiedMemberIT {
     private static final String ADVICE = "was a member of the Raft cluster home";
 

@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +56,7 @@ class ManualIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldPrintWhatTheTourShowsToAnOrdinaryUser() throws IOException {
         isOrdinaryUser = true;
         typeAndCompare(Pages.TOUR, Example.allOf(Pages.TOUR), Likeness.ONE_MACHINE);

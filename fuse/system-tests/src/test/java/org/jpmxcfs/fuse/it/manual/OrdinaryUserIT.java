@@ -52,6 +52,7 @@ class OrdinaryUserIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldLeaveNoDataDirectoryIfTheMountCannotWork() throws IOException {
         type("mkdir /mnt/foreign");
         assertRefused("--cap-add SYS_ADMIN", "setpriv --bounding-set=-sys_admin jpmxcfs mount");
@@ -72,6 +73,7 @@ class OrdinaryUserIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldNotLockAUserOutByAMountAsRoot() throws IOException {
         String mount = "jpmxcfs mount /mnt/alice/pve --data-dir=/mnt/alice/data";
         machines.logInAsUser(MACHINE);
@@ -93,6 +95,7 @@ class OrdinaryUserIT {
     }
 
     @Test
+    @LongTest(Subject.SERVICE)
     void shouldLeadOutOfADemoWithADeadNode() throws IOException {
         // given a mount whose device is closed, as after a kill
         machines.logInAsUser(MACHINE);

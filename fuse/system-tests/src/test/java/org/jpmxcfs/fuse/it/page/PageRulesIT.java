@@ -4,6 +4,8 @@ import static org.jpmxcfs.fuse.it.page.VisitedNode.guest;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import org.jpmxcfs.log.LongTest;
+import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -33,6 +35,7 @@ class PageRulesIT {
     }
 
     @Nested
+    @LongTest(Subject.WEB)
     class Searches extends SearchCases {
         Searches() {
             super(shared);
@@ -40,6 +43,7 @@ class PageRulesIT {
     }
 
     @Nested
+    @LongTest(Subject.WEB)
     class Urls extends UrlCases {
         Urls() {
             super(shared);
@@ -47,6 +51,7 @@ class PageRulesIT {
     }
 
     @Nested
+    @LongTest(Subject.WEB)
     class Following extends FollowingCases {
         Following() {
             super(shared);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * For random files and moments of a random history, the page shows the bytes that {@code show}
  * prints, and the rows that {@code history} lists.
  */
+@LongTest(Subject.WEB)
 class RandomPageIT {
     /** So that each list fits into the page's first rows. */
     private static final int STEPS = 120;
@@ -44,18 +45,10 @@ class RandomPageIT {
     }
 
     @Test
-    void shouldAgreeWithTheCommandsAtSomeMoments() throws IOException {
-        compareAtRandom(20);
-    }
-
-    @Test
-    @LongTest(Subject.WEB)
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void shouldAgreeWithTheCommandsAtManyMoments() throws IOException {
-        compareAtRandom(Integer.getInteger("page.moments", 300));
-    }
+    void shouldAgreeWithTheCommandsAtRandomMoments() throws IOException {
+        int momentCount = Integer.getInteger("page.moments", 300);
 
-    private void compareAtRandom(int momentCount) throws IOException {
         // given
         node.load("node");
         long start = node.lastIndex();
