@@ -7,7 +7,7 @@
 # Makes the archives of the engine, the history process and `undo`, unless another process has done it. Each takes some
 # seconds of CPU: who calls this gives it a low priority and does not wait.
 make_class_archives() {
-    local lock
+    local lock missing=()
     choose_class_archive
     # Whoever can open the file can lock it.
     (umask 077 && : >>"$archives/classes-training.lock")
@@ -17,7 +17,13 @@ make_class_archives() {
     scratch=$(mktemp -d "${TMPDIR:-/tmp}/jpmxcfs.XXXXXX")
     trap clean_up_training EXIT
     for engine in "$engine" history undo; do
-        has_intact_class_archive || make_missing_archive
+        if ! has_intact_class_archive; then
+            rm -f -- "$archive" "$archive".*
+            missing+=("$engine")
+        fi
+    done
+    for engine in "${missing[@]}"; do
+        make_missing_archive
     done
 }
 
@@ -41,7 +47,7 @@ clean_up_training() {
 # Makes the archive by starting, using and stopping a daemon. Nothing is synced: the checksum reveals a torn file.
 make_missing_archive() {
     local effect='all works without, starts take longer'
-    rm -f -- "$archive" "$archive".*
+    choose_class_archive
     has_space_for_archive || die "no archive of classes is made while $archives has less than 512 MiB free; $effect"
     read_archive_key
     mkdir -p "$scratch/$engine/mount"

@@ -666,12 +666,13 @@ class LauncherTest {
     }
 
     @Test
-    void shouldDeleteTheArchivesOfOtherBuildsButMakeNoneOnANearlyFullDisk() throws Exception {
+    void shouldDeleteUselessArchivesButMakeNoneOnANearlyFullDisk() throws Exception {
         // given
         java(MAKE);
         launch("--make-class-archive", "--local");
         Files.createFile(dir.resolve("share/classes-21-netty.jsa"));
-        Files.writeString(dir.resolve("share/build-id"), "another\n");
+        Files.writeString(dir.resolve("share/classes-25-undo.aot.key"), "one\nan older Java");
+        Files.write(dir.resolve("share/classes-25.aot"), new byte[] {0});
         setFreeMebibytes(511);
 
         // when
@@ -681,6 +682,65 @@ class LauncherTest {
         assertEquals(1, run.status());
         assertTrue(run.err().contains("less than 512 MiB free"), run::toString);
         assertEquals(List.of(), archiveFiles());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mount --foreground -l, 512, true", "observe, 512, true", "observe, 511, false"})
+    @NeedsRoot
+    void shouldHaveAUnitMakeAMissingArchiveLaterIfThereIsSpace(
+            String command, int freeMebibytes, boolean isScheduled) throws Exception {
+        // given: only the archives of the history process and of undo are missing
+        Prerequisites.requireFuse();
+        java(MAKE);
+        launch("--make-class-archive");
+        launch("--make-class-archive", "--local");
+        Files.delete(dir.resolve("share/classes-25-history.aot.failed"));
+        Path scheduled = dir.resolve("scheduled");
+        standIn("systemd-run", "touch " + scheduled);
+        setFreeMebibytes(freeMebibytes);
+        variables = Map.of("NOTIFY_SOCKET", dir.resolve("notify").toString());
+
+        // when
+        launch(command.split(" "));
+
+        // then
+        if (isScheduled) {
+            awaitFile(scheduled);
+        }
+        awaitBackgroundWork();
+        assertEquals(isScheduled, Files.exists(scheduled));
+    }
+
+    /** The checksum may wait for a busy disk, and the guard would end the mount meanwhile. */
+    @Test
+    void shouldLockForTheGuardBeforeTheChecksumAndKeepTheArchiveIfThatIsKilled() throws Exception {
+        // given
+        java(MAKE + SAY);
+        launch("--make-class-archive", "--local");
+        Path lock = dir.resolve("daemon.lock");
+        Path locked = dir.resolve("locked");
+        standIn("cksum", "flock --nonblock %s true || touch %s; exit 137".formatted(lock, locked));
+        variables = Map.of("NOTIFY_SOCKET", "/nowhere", "JPMXCFS_GUARD_LOCK", lock.toString());
+
+        // when
+        CommandRun run = launch("mount", "--foreground", "--local");
+
+        // then
+        assertTrue(Files.exists(locked));
+        assertFalse(run.out().contains("-XX:AOTCache="), run::toString);
+        assertTrue(Files.exists(dir.resolve("share/classes-25.aot")));
+    }
+
+    @Test
+    void shouldUseNoArchiveBesideAnOptionThatJavaRejectsWithOne() throws Exception {
+        java(MAKE + SAY);
+        launch("--make-class-archive", "--local");
+        javaOptions = "-Xshare:off";
+
+        CommandRun run = launch("mount", "--foreground", "--local");
+
+        assertTrue(run.out().contains("-Xshare:off"), run::toString);
+        assertFalse(run.out().contains("-XX:AOTCache="), run::toString);
     }
 
     @Test
@@ -696,7 +756,9 @@ class LauncherTest {
         CommandRun withoutDirectory = launch("undo");
 
         // then
-        assertTrue(usual.out().contains("-XX:ErrorFile=" + wanted + "/"), usual::toString);
+        assertTrue(
+                usual.out().contains("-XX:ErrorFile=" + wanted + "/jpmxcfs-crash-command-"),
+                usual::toString);
         assertEquals(
                 PosixFilePermissions.fromString("rwx------"),
                 Files.getPosixFilePermissions(wanted));
@@ -1055,9 +1117,14 @@ class LauncherTest {
 
     /** Lets the launcher see this much free space on each disk. */
     private void setFreeMebibytes(int free) throws IOException {
-        Path df = Files.createDirectories(dir.resolve("path")).resolve("df");
-        Files.writeString(df, "#!/bin/sh\necho Avail; echo " + free + "\n");
-        assertTrue(df.toFile().setExecutable(true));
+        standIn("df", "echo Avail; echo " + free);
+    }
+
+    /** Lets the launcher find a script in the place of a program. */
+    private void standIn(String program, String script) throws IOException {
+        Path file = Files.createDirectories(dir.resolve("path")).resolve(program);
+        Files.writeString(file, "#!/bin/sh\n" + script + "\n");
+        assertTrue(file.toFile().setExecutable(true));
     }
 
     /** The names of the archives of classes, and of the files that belong to them. */

@@ -228,8 +228,10 @@ class SystemdIT {
                         gap, "sh", "-c", "mkfifo /run/still; exec bash /shared/reader /run/still");
         run("apt-get", "upgrade", "-y").requireSuccess();
         // Without these classes the reader would wait for twice as long.
-        String archived = run("cat", "/var/cache/jpmxcfs/classes-25-netty.aot.key").out();
-        assertTrue(archived.startsWith(NewerPackage.VERSION), archived);
+        for (String kind : List.of("netty", "history", "undo")) {
+            String archived = system.sh("cat /var/cache/jpmxcfs/classes-25-" + kind + ".aot.key");
+            assertTrue(archived.startsWith(NewerPackage.VERSION), archived);
+        }
         assertTrue(isServing());
         assertTrue(!mainProcess().equals(before));
         run("touch", "/run/enough").requireSuccess();
