@@ -46,7 +46,6 @@ class FamiliarIT {
     }
 
     @Test
-    @LongTest(Subject.MOUNT)
     void shouldShowNoBareDirectoryBetweenADaemonThatDiedAndTheNextOne() throws Exception {
         // given
         daemon.start();

@@ -30,7 +30,7 @@ class ScenarioTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "RANDOM.*")
     void shouldSurviveWhatHarmsWithAKnownFault(ClusterScenario scenario) {
-        for (long seed = 1; seed <= Long.getLong("simulation.seeds", 250) / 25; seed++) {
+        for (long seed = 1; seed <= 10; seed++) {
             scenario.accept(seed);
         }
     }

@@ -59,7 +59,6 @@ import org.junit.jupiter.api.TestMethodOrder;
  * by itself too; in their order, each finds the engine that it needs.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@LongTest(Subject.COROSYNC)
 class SwitchoverIT {
     private static final int COUNT = Integer.getInteger("switchover.nodes", 3);
 
@@ -164,6 +163,7 @@ class SwitchoverIT {
 
     @Test
     @Order(2)
+    @LongTest(Subject.COROSYNC)
     void shouldNotLetCorosyncCountASeparatedNode() throws IOException {
         // given a Corosync that has read the section of a separated node
         use(OWN_ENGINE);
@@ -205,6 +205,7 @@ class SwitchoverIT {
 
     @TestFactory
     @Order(7)
+    @LongTest(Subject.COROSYNC)
     Stream<DynamicTest> shouldKeepASecondLink() {
         use(OWN_ENGINE);
         cluster.lan().addSecondNetwork();
@@ -260,6 +261,7 @@ class SwitchoverIT {
 
     @Test
     @Order(4)
+    @LongTest(Subject.COROSYNC)
     void shouldEndWithOneEngineWhenNodesDieMeanwhile() throws Exception {
         // given
         use(COROSYNC);
@@ -305,6 +307,7 @@ class SwitchoverIT {
 
     @Test
     @Order(1)
+    @LongTest(Subject.COROSYNC)
     void shouldReturnToCorosyncWhenTheNewEngineFindsNoMajority() throws Exception {
         // given
         use(COROSYNC);
@@ -403,6 +406,7 @@ class SwitchoverIT {
 
     @Test
     @Order(6)
+    @LongTest(Subject.COROSYNC)
     void shouldTakeOutMembersWithoutAMountBeforeTheChangeToCorosync() throws Exception {
         // given
         use(OWN_ENGINE);
@@ -447,6 +451,7 @@ class SwitchoverIT {
 
     @Test
     @Order(3)
+    @LongTest(Subject.COROSYNC)
     void shouldLeaveNoRequestWhenTheCommandIsInterrupted() throws Exception {
         // given a node that does not answer, so that the command waits
         use(COROSYNC);
