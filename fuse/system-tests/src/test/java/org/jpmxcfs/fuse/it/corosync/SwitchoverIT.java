@@ -84,6 +84,7 @@ class SwitchoverIT {
 
     @TestFactory
     @Order(2)
+    @LongTest(Subject.COROSYNC)
     Stream<DynamicTest> shouldLoseNothingWhileClientsWriteOnEveryNode() {
         use(COROSYNC);
         patiently(() -> Files.writeString(cluster.node(3).path("long-before"), "kept"));
