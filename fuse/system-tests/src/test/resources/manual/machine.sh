@@ -101,6 +101,7 @@ done
 mount --mkdir --bind "$5" /mnt/nas
 mkdir -p /run/lock /root/fuse/bin
 echo "$1" >/etc/hostname
+ln -sfn ../proc/self/mounts /etc/mtab # as systemd does at boot; fusermount complains without it
 # The zone is the system's, as on a user's node: with the variable, the history process would run no command.
 ln -sf /usr/share/zoneinfo/Etc/UTC /etc/localtime
 echo Etc/UTC >/etc/timezone

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.materializer.sqlite.PeerDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,7 @@ class ObserveCommandTest {
     @Test
     void shouldNameTheStoredDirectoryOfTheHistoryWhenItIsUninstalled() throws Exception {
         // given
+        Prerequisites.requireProgram("systemctl", "systemd");
         Path settings =
                 Files.createDirectories(directory.resolve("etc/default")).resolve("jpmxcfs");
         Files.writeString(settings, "JPMXCFS_OBSERVE_OPTIONS=\"--data-dir=/srv/history\"\n");
