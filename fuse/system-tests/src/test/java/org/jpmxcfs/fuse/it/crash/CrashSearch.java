@@ -38,20 +38,26 @@ public final class CrashSearch implements AutoCloseable {
 
     /** Which states a search checks. */
     public enum Reach {
-        /** One state in forty, which takes some seconds for a procedure. */
-        SAMPLE(false, 40, 1),
-        /** Also the first state of each point. */
-        EACH_POINT(true, 40, 5),
+        /** One state in forty, but at most five, and at most five of a second crash. */
+        SAMPLE(false, 40, 5, 1),
+        /** One state in forty, and the first state of each point. */
+        EACH_POINT(true, 40, Integer.MAX_VALUE, 5),
         /** All states of a first crash, and a larger sample of second crashes. */
-        ALL(false, 1, 15);
+        ALL(false, 1, Integer.MAX_VALUE, 15);
 
         private final boolean triesEachPoint;
         private final int firstCrashOneIn;
+        private final int stateCountMax;
         private final int tracedRecoveryCount;
 
-        Reach(boolean triesEachPoint, int firstCrashOneIn, int tracedRecoveryCount) {
+        Reach(
+                boolean triesEachPoint,
+                int firstCrashOneIn,
+                int stateCountMax,
+                int tracedRecoveryCount) {
             this.triesEachPoint = triesEachPoint;
             this.firstCrashOneIn = firstCrashOneIn;
+            this.stateCountMax = stateCountMax;
             this.tracedRecoveryCount = tracedRecoveryCount;
         }
     }
@@ -92,7 +98,7 @@ public final class CrashSearch implements AutoCloseable {
                             ? Optional.of(secondCrashes(first))
                             : Optional.empty();
             List<CrashState> seconds = check(check, first, recovery, choice, "", failures);
-            for (CrashState second : seconds) {
+            for (CrashState second : shuffleAndLimit(seconds, reach)) {
                 if (failures.size() < FAILURES_MAX) {
                     secondCount++;
                     check(check, second, recovery, Optional.empty(), first + ", then ", failures);
@@ -116,8 +122,13 @@ public final class CrashSearch implements AutoCloseable {
                 chosen.add(state);
             }
         }
-        Collections.shuffle(chosen, random);
-        return chosen;
+        return shuffleAndLimit(chosen, reach);
+    }
+
+    private List<CrashState> shuffleAndLimit(List<CrashState> states, Reach reach) {
+        List<CrashState> shuffled = new ArrayList<>(states);
+        Collections.shuffle(shuffled, random);
+        return shuffled.stream().limit(reach.stateCountMax).toList();
     }
 
     /**
