@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher in an installed layout, with a script in the place of Java. */
 @Tag("slow")
@@ -685,10 +686,16 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"mount --foreground -l, 512, true", "observe, 512, true", "observe, 511, false"})
+    @CsvSource({
+        "mount --foreground -l, 512, -Xss1m, true",
+        "observe, 512, -Xss1m, true",
+        "observe, 511, -Xss1m, false",
+        "observe, 512, -Xshare:off, false"
+    })
     @NeedsRoot
-    void shouldHaveAUnitMakeAMissingArchiveLaterIfThereIsSpace(
-            String command, int freeMebibytes, boolean isScheduled) throws Exception {
+    void shouldHaveAUnitMakeAMissingArchiveLaterIfThatCanSucceed(
+            String command, int freeMebibytes, String options, boolean isScheduled)
+            throws Exception {
         // given: only the archives of the history process and of undo are missing
         Prerequisites.requireFuse();
         java(MAKE);
@@ -696,9 +703,18 @@ class LauncherTest {
         launch("--make-class-archive", "--local");
         Files.delete(dir.resolve("share/classes-25-history.aot.failed"));
         Path scheduled = dir.resolve("scheduled");
-        standIn("systemd-run", "touch " + scheduled);
+        Path lock = dir.resolve("daemon.lock");
+        standIn(
+                "systemd-run",
+                "ls -l /proc/$$/fd/ >%1$s.new; mv %1$s.new %1$s".formatted(scheduled));
         setFreeMebibytes(freeMebibytes);
-        variables = Map.of("NOTIFY_SOCKET", dir.resolve("notify").toString());
+        javaOptions = options;
+        variables =
+                Map.of(
+                        "NOTIFY_SOCKET",
+                        dir.resolve("notify").toString(),
+                        "JPMXCFS_GUARD_LOCK",
+                        lock.toString());
 
         // when
         launch(command.split(" "));
@@ -706,6 +722,7 @@ class LauncherTest {
         // then
         if (isScheduled) {
             awaitFile(scheduled);
+            assertFalse(Files.readString(scheduled).contains(lock.toString()), "the guard's lock");
         }
         awaitBackgroundWork();
         assertEquals(isScheduled, Files.exists(scheduled));
@@ -731,15 +748,22 @@ class LauncherTest {
         assertTrue(Files.exists(dir.resolve("share/classes-25.aot")));
     }
 
-    @Test
-    void shouldUseNoArchiveBesideAnOptionThatJavaRejectsWithOne() throws Exception {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "JPMXCFS_JAVA_OPTS",
+                "JAVA_TOOL_OPTIONS",
+                "JDK_JAVA_OPTIONS",
+                "_JAVA_OPTIONS"
+            })
+    void shouldUseNoArchiveBesideAnOptionThatJavaRejectsWithOne(String variable) throws Exception {
         java(MAKE + SAY);
         launch("--make-class-archive", "--local");
-        javaOptions = "-Xshare:off";
+        variables = Map.of(variable, "-Xshare:off");
 
         CommandRun run = launch("mount", "--foreground", "--local");
 
-        assertTrue(run.out().contains("-Xshare:off"), run::toString);
+        assertTrue(run.out().contains("--foreground"), run::toString);
         assertFalse(run.out().contains("-XX:AOTCache="), run::toString);
     }
 
@@ -1158,12 +1182,12 @@ class LauncherTest {
         String path = dir.resolve("path") + ":" + System.getenv("PATH");
         builder.environment().put("PATH", path);
         builder.environment().remove("TZ"); // with it, the launcher asks no daemon
-        builder.environment().putAll(variables);
         builder.environment().put("JAVA_HOME", dir.resolve("java").toString());
         builder.environment().put("JPMXCFS_JAVA_OPTS", javaOptions);
         builder.environment().put("JPMXCFS_MOUNT_TIMEOUT", mountTimeout);
-        builder.environment().put("JPMXCFS_CRASH_DIR", crashes.toString());
         builder.environment().put("TMPDIR", dir.resolve("tmp").toString());
+        builder.environment().put("JPMXCFS_CRASH_DIR", crashes.toString());
+        builder.environment().putAll(variables);
         Process process = builder.start();
         assertTrue(process.waitFor(SECONDS_MAX, TimeUnit.SECONDS), "the launcher hangs");
         return new CommandRun(process.exitValue(), Files.readString(out), Files.readString(err));
