@@ -8,13 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.Daemon;
-import org.jpmxcfs.log.LongTest;
-import org.jpmxcfs.log.LongTest.Subject;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A mount answers each recorded call of Proxmox's HA as pmxcfs did. */
-@LongTest(Subject.BENCH)
 class HaReplayIT {
     @ParameterizedTest
     @CsvSource({"REST, 10", "MIGRATION, 30", "RECOVERY, 0"})

@@ -38,12 +38,20 @@ final class MemberCrashIT extends CrashTests {
         Step start = CrashMachine::start;
         Step member = MemberCrashIT::createMember;
         Step create = MemberCrashIT::create;
+        Step leave = NodeSteps::leaveCluster;
+        Step recover = MemberCrashIT::recover;
         Step besideCorosync = member.then(MemberCrashIT::startCorosync);
         Step toCorosync = machine -> switchTo(machine, "corosync");
         Step toRaft = machine -> switchTo(machine, "raft");
         return List.of(
                 Procedure.of("cluster create", NodeSteps::createNode, create.then(start))
                         .recoveredBy(create.then(start))
+                        .durable(),
+                Procedure.of("cluster leave", member, leave)
+                        .recoveredBy(leave.then(start))
+                        .durable(),
+                Procedure.of("cluster recover", member, recover)
+                        .recoveredBy(recover.then(start))
                         .durable(),
                 Procedure.of("a member's restart and stop", member, MemberCrashIT::restartAndStop),
                 Procedure.of(
@@ -61,8 +69,6 @@ final class MemberCrashIT extends CrashTests {
     protected List<Procedure> rareProcedures() {
         Step start = CrashMachine::start;
         Step member = MemberCrashIT::createMember;
-        Step leave = NodeSteps::leaveCluster;
-        Step recover = MemberCrashIT::recover;
         Step besideCorosync = member.then(MemberCrashIT::startCorosync);
         Step toCorosync = machine -> switchTo(machine, "corosync");
         Step clear = CrashMachine::clearOptions;
@@ -73,12 +79,6 @@ final class MemberCrashIT extends CrashTests {
                         .saying("was changed by another program", "rebuilt from the journal"),
                 Procedure.of("a member's deleted file", member, MemberCrashIT::deleteAuthority)
                         .recoveredBy(MemberCrashIT::restoreAuthority),
-                Procedure.of("cluster leave", member, leave)
-                        .recoveredBy(leave.then(start))
-                        .durable(),
-                Procedure.of("cluster recover", member, recover)
-                        .recoveredBy(recover.then(start))
-                        .durable(),
                 Procedure.of("the switch to Corosync", besideCorosync, toCorosync)
                         .recoveredBy(toCorosync),
                 Procedure.of(
