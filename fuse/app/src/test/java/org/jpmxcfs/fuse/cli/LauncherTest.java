@@ -764,6 +764,8 @@ class LauncherTest {
         CommandRun run = launch("mount", "--foreground", "--local");
 
         assertTrue(run.out().contains("--foreground"), run::toString);
+        boolean isArgument = variable.equals("JPMXCFS_JAVA_OPTS"); // Java reads the others itself
+        assertEquals(isArgument, run.out().contains("-Xshare:off"), run::toString);
         assertFalse(run.out().contains("-XX:AOTCache="), run::toString);
     }
 
