@@ -29,6 +29,9 @@ import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.DatabaseRepair;
+import org.jpmxcfs.materializer.sqlite.HiddenFilesCopy;
+import org.jpmxcfs.materializer.sqlite.HiddenRows;
+import org.jpmxcfs.materializer.sqlite.SkippedFile;
 import org.jpmxcfs.materializer.sqlite.SnapshotInstallation;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
@@ -69,6 +72,7 @@ public final class Materializer implements BackgroundSync, AutoCloseable {
     private volatile LongConsumer flushListener = nanos -> {};
     private volatile LongConsumer checkpointListener = index -> {};
     private volatile DatabaseRepair repair; // null until enableRepair
+    private volatile List<SkippedFile> hiddenFiles = List.of();
 
     // The locks are taken in this order.
     private final Object stateLock = new Object(); // one copy, install or close
@@ -165,7 +169,23 @@ public final class Materializer implements BackgroundSync, AutoCloseable {
         for (String warning : loader.warnings()) {
             LOG.warn("{}: {}", store.file(), warning);
         }
+        hiddenFiles = List.of();
+        if (!loader.isComplete()) {
+            setAsideHidden(store);
+        }
         return new StoredTree(store, tree);
+    }
+
+    /** If the disk refuses the copy, the rows stay in the database until the next load. */
+    private void setAsideHidden(SqliteStore store) throws StoreException {
+        HiddenRows hidden = HiddenRows.of(store.file());
+        try {
+            HiddenFilesCopy.keep(hidden, store.file().toAbsolutePath().getParent());
+            store.discard(hidden);
+        } catch (StoreException e) {
+            LOG.warn("{}: the skipped rows stay in this file: {}", store.file(), e.getMessage());
+            hiddenFiles = hidden.files();
+        }
     }
 
     private void replay(long toIndex, ProgressListener progress) throws IOException {
@@ -265,6 +285,19 @@ public final class Materializer implements BackgroundSync, AutoCloseable {
     /** Grows with each such change. Unlike an index, it never goes back with a snapshot. */
     public long lastingChangeCount() {
         return hotFiles.lastingChangeCount();
+    }
+
+    /**
+     * The files that the tree lacks and its database still holds. A load moves such files to a
+     * {@link HiddenFilesCopy} if it can.
+     */
+    public List<SkippedFile> hiddenFiles() {
+        return hiddenFiles;
+    }
+
+    /** Sets {@link #hiddenFiles} for a tree that follows the database of another program. */
+    public void setHiddenFiles(List<SkippedFile> files) {
+        hiddenFiles = List.copyOf(files);
     }
 
     public FlushStatus status() {

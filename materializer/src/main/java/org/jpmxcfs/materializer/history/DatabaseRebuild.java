@@ -8,6 +8,7 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
+import org.jpmxcfs.materializer.sqlite.HiddenRows;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.LockTable;
@@ -139,6 +140,9 @@ public final class DatabaseRebuild {
         store.load(loader);
         // The changes for the next transaction need enough memory, also beside those of a daemon.
         Tree tree = loader.load(store, new LockTable(() -> 0), 0);
+        if (!loader.isComplete()) {
+            store.discard(HiddenRows.of(store.file()));
+        }
         Replayer.Sink sink =
                 changes -> {
                     store.flush(changes);

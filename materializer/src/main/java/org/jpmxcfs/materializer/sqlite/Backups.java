@@ -116,6 +116,19 @@ public final class Backups {
      */
     public static Optional<Path> importFrom(
             Path source, Path database, boolean acceptEdits, Instant now) throws StoreException {
+        return importFrom(source, database, acceptEdits, now, _ -> {});
+    }
+
+    /** Refuses a database by throwing. */
+    @FunctionalInterface
+    public interface ImportCheck<E extends Exception> {
+        void require(Path copy) throws E;
+    }
+
+    /** Imports as above, unless a check of the finished copy throws. */
+    public static <E extends Exception> Optional<Path> importFrom(
+            Path source, Path database, boolean acceptEdits, Instant now, ImportCheck<E> check)
+            throws StoreException, E {
         DatabaseFiles.requireDatabase(source);
         Path unfinished = DatabaseFiles.beside(database, ".new");
         Path copy = DatabaseFiles.beside(database, ".source");
@@ -133,6 +146,7 @@ public final class Backups {
             if (isEdited) {
                 refuseDamage(source, unfinished);
             }
+            check.require(unfinished);
             return exchange(unfinished, database, now);
         } finally {
             DatabaseFiles.delete(unfinished);

@@ -114,7 +114,7 @@ public final class LiveDatabase {
     }
 
     /** Whether a process has this file open for writing. This reads the descriptors of all. */
-    static boolean isOpenForWriting(Path file) throws IOException {
+    public static boolean isOpenForWriting(Path file) throws IOException {
         return descriptorBeside(file, "").isPresent();
     }
 

@@ -219,6 +219,11 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         });
     }
 
+    /** Deletes the rows that the tree lacks. Call it between the load and the first flush. */
+    public synchronized void discard(HiddenRows hidden) throws StoreException {
+        flush(hidden.removalAt(state));
+    }
+
     /** Adds rows, of about this size, that the stored state lacks. The position stays. */
     public synchronized void put(List<Changes.Row> rows, long bytes) throws StoreException {
         write(() -> {

@@ -74,6 +74,7 @@ final class StoreLoader {
         NodeType type = NodeType.ofCode(row.type());
         if (type == null) {
             findings.add(Finding.warning(row.label() + " has the unknown type " + row.type()));
+            loader.skipRow();
             return;
         }
         if (leavesOutTooLarge && type == NodeType.FILE && row.size() > Limits.FILE_BYTES_MAX) {
@@ -81,7 +82,12 @@ final class StoreLoader {
                     Finding.warning(
                             "%s has %s bytes, more than the maximum file size: skipped"
                                     .formatted(row.label(), row.size())));
+            loader.skipRow();
             return;
+        }
+        if (type == NodeType.DIRECTORY && row.size() > 0) {
+            findings.add(Finding.warning(row.label() + " is a directory with data"));
+            loader.skipRow();
         }
         loader.row(
                 new Attributes(

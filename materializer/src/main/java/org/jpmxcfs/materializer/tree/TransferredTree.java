@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Transfer;
 
 /**
@@ -70,20 +69,13 @@ final class TransferredTree {
         String name = attributes.name();
         if (parent == null
                 || !parent.attributes.isDirectory()
-                || !isLegal(name)
+                || !TreeLoader.isLegal(name)
                 || parent.child(name) != null) {
             isTree = false;
             return;
         }
         parent.putChild(name, node);
         totalBytes += attributes.size();
-    }
-
-    static boolean isLegal(String name) {
-        return Nodes.isName(name)
-                && name.indexOf('/') < 0
-                && name.indexOf('\0') < 0
-                && name.length() <= Limits.NAME_BYTES_MAX;
     }
 
     private static TreeNode copy(TreeNode directory) {

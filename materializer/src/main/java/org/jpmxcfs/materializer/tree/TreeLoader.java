@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.materializer.views.Guest;
@@ -16,9 +17,8 @@ import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * Builds a tree from stored rows, which may come in any order. Rows that cannot be part of a tree
- * (without a parent, or with a duplicate or illegal name) are left out with a warning and stay in
- * the database; of two rows in conflict, the one with the lower inode is used. Use each loader
- * once.
+ * (without a parent, or with a duplicate or illegal name) are left out with a warning; of two rows
+ * in conflict, the one with the lower inode is used. Use each loader once.
  */
 public final class TreeLoader {
     /** The version of an empty tree, as in pmxcfs. */
@@ -31,6 +31,7 @@ public final class TreeLoader {
     private final List<LogLine> logLines = new ArrayList<>();
     private final List<RequestLedger.Row> ledger = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private boolean isComplete = true;
     private long appliedIndex;
     private long checksum;
     private WatchedFiles watchedFiles = new WatchedFiles();
@@ -55,6 +56,11 @@ public final class TreeLoader {
     public TreeLoader row(Attributes attributes) {
         rows.add(attributes);
         return this;
+    }
+
+    /** Notes that a stored row, or its data, cannot be added. */
+    public void skipRow() {
+        isComplete = false;
     }
 
     /** The last applied entry of the journal, and {@link Tree#checksum} as of it. */
@@ -96,6 +102,7 @@ public final class TreeLoader {
         Nodes nodes = new Nodes(rootAtLeastAsNew());
         Views views = new Views(guests, watchedFiles, new ClusterLog(), locks);
         place(nodes);
+        isComplete &= nodes.nodeCount() == rows.size() + 1;
         views.find(nodes, guests);
         locks.keepAges(earlierLocks);
         warnOfSecondGuests(nodes);
@@ -110,6 +117,19 @@ public final class TreeLoader {
     /** The warnings, one line each; complete after {@link #load}. */
     public List<String> warnings() {
         return warnings;
+    }
+
+    /** Whether the tree has all stored rows; known after {@link #load}. */
+    public boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Whether a file or directory may have this name. */
+    public static boolean isLegal(String name) {
+        return Nodes.isName(name)
+                && name.indexOf('/') < 0
+                && name.indexOf('\0') < 0
+                && name.length() <= Limits.NAME_BYTES_MAX;
     }
 
     // If the root were older than a node, the next node would get an inode that is in use.
@@ -155,7 +175,7 @@ public final class TreeLoader {
     /** Returns the node of a row, or null if it was left out. */
     private TreeNode placeChild(Nodes nodes, TreeNode parent, Attributes row) {
         TreeNode holder = parent.child(row.name());
-        if (!TransferredTree.isLegal(row.name())) {
+        if (!isLegal(row.name())) {
             warn(nameOf(row) + " has an invalid file name: skipped");
             return null;
         }

@@ -94,7 +94,7 @@ class OptionsTest {
         // These start a node, need a stopped one, or act on the machine or on a file.
         assertEquals(
                 "cluster create, cluster demo, cluster join, cluster leave, cluster recover,"
-                        + " db edit, db import, journal repair, mount, node restore, node show,"
+                        + " db edit, db import, db repair, journal repair, mount, node restore, node show,"
                         + " observe, package, service install, service status, service uninstall, test",
                 String.join(", ", without));
     }

@@ -330,7 +330,7 @@ public record DataDirectory(Path path) {
     }
 
     /** Held with flock(2) by the process that uses the directory, also by pmxcfs. */
-    Path lockFile() {
+    public Path lockFile() {
         return path.resolve(LOCK_FILE);
     }
 

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,7 +175,21 @@ public final class Examination {
         return new Stored(
                 database,
                 isWhole ? StartFacts.Journal.WHOLE : StartFacts.Journal.DAMAGED,
-                report().refusal().orElse(""));
+                report().refusal().or(this::refusalOfHiddenFiles).orElse(""));
+    }
+
+    /** An observer only follows pmxcfs, and a member takes its tree from the cluster. */
+    private Optional<String> refusalOfHiddenFiles() {
+        boolean isTaken =
+                switch (verdict.action()) {
+                    case CONTINUE, IMPORT, BEGIN_JOURNAL ->
+                            found.kind() != DatabaseOrigin.Kind.MISSING;
+                    case REBUILD, REJOIN, AWAIT_REPAIR, REFUSE -> false;
+                };
+        return isTaken && member.isEmpty() && !Files.exists(data.observerMark())
+                ? HiddenFiles.refusalOfStart(
+                        data, data.database(), found, verdict.action() == Action.IMPORT)
+                : Optional.empty();
     }
 
     private void judge(Optional<MarkFile> marks, Depth depth) throws IOException {

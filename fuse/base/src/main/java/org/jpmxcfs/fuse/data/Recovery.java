@@ -27,6 +27,8 @@ import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.HiddenFilesCopy;
+import org.jpmxcfs.materializer.sqlite.HiddenRows;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -224,6 +226,7 @@ public final class Recovery {
             case IMPORT -> importChanged(found);
             case BEGIN_JOURNAL -> beginJournal();
             case REBUILD -> {
+                HiddenFiles.keepThoseOfBase(data);
                 Optional<String> other = otherTreeThanStored();
                 other.ifPresent(tree ->
                         LossNote.write(data, "the node continued with " + tree, clock.instant()));
@@ -420,6 +423,9 @@ public final class Recovery {
         try (DatabaseReader changed = DatabaseReader.openEdited(database)) {
             List<String> leftOut = new ArrayList<>();
             Tree wanted = changed.loadEdited(leftOut);
+            if (!leftOut.isEmpty()) {
+                HiddenFilesCopy.keep(HiddenRows.ofEdited(database), data.path());
+            }
             DatabaseImport.Result done;
             try (Opened last = opening().openAt(rebuilt)) {
                 long common = commonVersion(examination.origin(), wanted, last.journal().id());

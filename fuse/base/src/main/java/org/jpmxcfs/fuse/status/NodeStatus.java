@@ -168,6 +168,7 @@ public record NodeStatus(
      * @param writtenADayBytes those bytes extrapolated to a day; null within an hour of the start
      * @param lastError why it cannot be written; empty while it can
      * @param mended the last repair; empty if there was none
+     * @param hiddenFiles the files that invalid rows keep out of the tree; empty if there are none
      */
     public record Database(
             long flushedIndex,
@@ -179,7 +180,8 @@ public record NodeStatus(
             @Measured(Unit.BYTES) long writtenBytes,
             @Measured(Unit.BYTES) Long writtenADayBytes,
             String lastError,
-            String mended) {}
+            String mended,
+            String hiddenFiles) {}
 
     /**
      * The IPC service for Proxmox's tools, and its requests since the start.
@@ -323,6 +325,7 @@ public record NodeStatus(
                     journal.archiveTrouble);
             add(notes, "the view of the history is not up to date: ", journal.viewTrouble);
         }
+        add(notes, "", database == null ? null : database.hiddenFiles);
         add(notes, "", ipc == null ? null : ipc.trouble);
         add(notes, "", historyProcess == null ? null : historyProcess.trouble);
         add(notes, "", audit == null ? null : audit.trouble);

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -173,12 +174,14 @@ class EditedDatabaseTest {
     }
 
     @Test
-    void shouldTakeOverWhatWasDeletedAndNameWhatIsNotReachableAnyMore() throws Exception {
+    void shouldTakeOverWhatWasDeleted() throws Exception {
         // given
         long before = lastIndex();
 
         // when
-        StoredNode.sql(database, "DELETE FROM tree WHERE name IN ('corosync.conf', 'qemu-server')");
+        StoredNode.sql(
+                database,
+                "DELETE FROM tree WHERE name IN ('corosync.conf', 'qemu-server', '100.conf')");
 
         // then
         try (StoredNode node = open()) {
@@ -187,10 +190,6 @@ class EditedDatabaseTest {
             assertNull(tree.find("corosync.conf"));
             assertNull(tree.find(GUEST));
             assertEquals(0, tree.guests().list().size());
-            assertTrue(
-                    node.repairs.stream()
-                            .anyMatch(r -> r.contains("100.conf") && r.contains("skipped")),
-                    node.repairs.toString());
             assertEquals("totem {}", readAt(node, before, "corosync.conf"));
         }
         assertCalm();
@@ -259,18 +258,14 @@ class EditedDatabaseTest {
     }
 
     @Test
-    void shouldLeaveOutWhatNoFileCanHold() throws Exception {
+    void shouldRefuseWhatNoFileCanHold() throws Exception {
         // when
         StoredNode.sql(
                 database, "UPDATE tree SET data = zeroblob(1048577) WHERE name = 'storage.cfg'");
 
         // then
-        try (StoredNode node = open()) {
-            assertNull(node.materializer.tree().find("storage.cfg"));
-            assertTrue(
-                    node.repairs.toString().contains("more than the maximum file size: skipped"));
-        }
-        assertCalm();
+        String refusal = assertThrows(IOException.class, this::open).getMessage();
+        assertTrue(refusal.contains("hide 1 file (storage.cfg)"), refusal);
     }
 
     @Test

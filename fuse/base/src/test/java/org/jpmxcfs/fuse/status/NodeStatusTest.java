@@ -121,7 +121,7 @@ class NodeStatusTest {
                         + "'historyLoss':'','archiveTrouble':'','viewTrouble':''},"
                         + "'database':{'flushedIndex':1,'lagMillis':2,'pendingBytes':3,"
                         + "'isWhole':true,'flushes':4,'failedFlushes':5,'writtenBytes':6,"
-                        + "'writtenADayBytes':7,'lastError':'','mended':''},"
+                        + "'writtenADayBytes':7,'lastError':'','mended':'','hiddenFiles':''},"
                         + "'ipc':{'service':'s','answered':1,'refused':2},"
                         + "'audit':{'socket':'/dev/log','index':2,'trouble':''},"
                         + "'web':{'url':'http://127.0.0.1:5411','trouble':''},'mode':'local',"
@@ -233,7 +233,7 @@ class NodeStatusTest {
                 new Tree(1, 2, 3, 4, 5, "6", ""),
                 new Journal(
                         1, 2, 3, 4, 5, 0, 6, 7L, 8L, 11L, 12L, 13L, 9, 10L, "", "", "", "", "", ""),
-                new Database(1, 2, 3, true, 4, 5, 6, 7L, "", ""),
+                new Database(1, 2, 3, true, 4, 5, 6, 7L, "", "", ""),
                 new Ipc("s", 1, 2, null),
                 null,
                 null,

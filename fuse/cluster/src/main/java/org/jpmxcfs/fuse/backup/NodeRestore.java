@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.HiddenFiles;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
@@ -154,6 +155,7 @@ public final class NodeRestore {
         // This comes first: a member without its journal refuses to start.
         leave();
         Path database = content.resolve(Manifest.DATABASE);
+        HiddenFiles.setAside(database, data); // as a start does on the node of the backup
         Backups.importFrom(database, data.database(), false, now)
                 .ifPresent(kept -> progress.accept("kept the old database as " + kept));
         putAside(data.journal());

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DataDirectoryWatch;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.data.HiddenFiles;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -53,6 +55,7 @@ import org.jpmxcfs.materializer.FlushStatus;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.LiveDatabase;
+import org.jpmxcfs.materializer.sqlite.SkippedFile;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Sequencer;
 import org.slf4j.Logger;
@@ -194,6 +197,7 @@ final class NodeStorage extends NodePart {
         }
         decision.warnings().forEach(notices);
         mode = decision.mode();
+        hiddenFiles().ifPresent(notices);
         if (member.isEmpty() && hasNoTree(decision)) {
             lostMembership =
                     MembershipNote.of(config)
@@ -426,6 +430,27 @@ final class NodeStorage extends NodePart {
                 flush.lastError().orElse(""),
                 watch.restored().isEmpty()
                         ? materializer.repair().last().orElse("")
-                        : watch.restored());
+                        : watch.restored(),
+                hiddenFiles().orElse(""));
+    }
+
+    /** A witness or standby cannot write files; the nodes that gave it its tree report them. */
+    private Optional<String> hiddenFiles() {
+        List<SkippedFile> inDatabase = materializer.hiddenFiles();
+        if (config.observed().isPresent()) {
+            Path observed = config.observed().get();
+            DataDirectory ofPmxcfs = new DataDirectory(observed.getParent());
+            return HiddenFiles.describe(
+                    observed, inDatabase, "with pmxcfs stopped, " + HiddenFiles.repairOf(ofPmxcfs));
+        }
+        if (config.mount().isEmpty()) {
+            return Optional.empty();
+        }
+        return HiddenFiles.warning(
+                config.data(),
+                inDatabase,
+                mode == Mode.MEMBER || mode == Mode.COROSYNC
+                        ? HiddenFiles.repairOf(config.data())
+                        : HiddenFiles.stoppedRepair(config.data()));
     }
 }

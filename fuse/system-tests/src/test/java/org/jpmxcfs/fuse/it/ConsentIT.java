@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DamagedFiles;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
+import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.data.StrayFiles;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -208,6 +209,11 @@ class ConsentIT {
         refuses("cluster recover --force-new-cluster DATA");
         refuses("cluster leave --to-local DATA");
         run("cluster leave --to-local --yes DATA").requireSuccess();
+        proceeds("db edit --editor=true DATA");
+        StoredNode.sql(
+                daemon.data("config.db"), "UPDATE tree SET parent = 999 WHERE name = 'notes'");
+        refuses("db repair DATA");
+        run("db repair --yes DATA").requireSuccess();
         proceeds("db edit --editor=true DATA");
 
         Path segment = DamagedFiles.segments(daemon.data()).get(0);

@@ -114,6 +114,9 @@ class EditedDatabaseIT {
         sqlite3("UPDATE tree SET data = 'dir: edited' WHERE name = 'storage.cfg'");
         sqlite3("INSERT INTO tree VALUES (900, 0, 900, 0, 1000, 8, 'new.cfg', 'hi')");
         sqlite3("DELETE FROM tree WHERE name IN ('corosync.conf.new', 'qemu-server')");
+        String refusal = daemon.tryStart().err();
+        assertTrue(refusal.contains("which hide 1 file (100.conf (inode "), refusal);
+        sqlite3("DELETE FROM tree WHERE name = '100.conf'");
         Instant edited = Instant.now();
         CommandRun started = daemon.tryStart();
 
@@ -121,7 +124,6 @@ class EditedDatabaseIT {
         started.requireSuccess();
         String message = started.err();
         assertTrue(message.contains("1 changed, 1 added, 3 removed; recorded as entries"), message);
-        assertTrue(message.contains("(100.conf) has no parent directory in the tree"), message);
         assertEquals("dir: edited", get("storage.cfg"));
         assertEquals("hi", get("new.cfg"));
         assertFalse(Files.exists(daemon.mount("corosync.conf.new")));

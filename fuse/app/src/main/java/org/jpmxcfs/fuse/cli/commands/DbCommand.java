@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -26,6 +27,7 @@ import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Examination;
+import org.jpmxcfs.fuse.data.HiddenFiles;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.data.StartDecision;
@@ -33,6 +35,7 @@ import org.jpmxcfs.fuse.data.StartFacts;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.node.MachineAccess;
 import org.jpmxcfs.fuse.past.StoredHistory;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -43,6 +46,7 @@ import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.Finding;
+import org.jpmxcfs.materializer.sqlite.SkippedFile;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.slf4j.Logger;
@@ -54,7 +58,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "db",
-        description = "Copy, replace, edit or check the database config.db.",
+        description = "Copy, replace, edit, check or repair the database config.db.",
         footer = "  jpmxcfs db export /root/backup.db")
 public final class DbCommand extends CommandGroup {
     private static final Logger LOG = LoggerFactory.getLogger(DbCommand.class);
@@ -103,6 +107,37 @@ public final class DbCommand extends CommandGroup {
      * that of a database which another program wrote last.
      */
     public static Optional<Long> write(DataDirectory data, Path target, PrintWriter err)
+            throws IOException {
+        Optional<Long> reached = writeState(data, target, err);
+        warnOfHiddenFiles(data, target, err);
+        return reached;
+    }
+
+    /** A copy of the rows has the hidden ones, too; a tree from the journal lacks them. */
+    private static void warnOfHiddenFiles(DataDirectory data, Path copy, PrintWriter err) {
+        Path source = DataDirLock.isTakenByPmxcfs(data) ? copy : data.database();
+        Optional<String> warning =
+                Files.exists(data.observerMark())
+                        ? hiddenBesideObserver(data)
+                        : HiddenFiles.warning(
+                                data, HiddenFiles.in(source, false), HiddenFiles.repairOf(data));
+        warning.ifPresent(line -> err.println("jpmxcfs: " + line));
+    }
+
+    private static Optional<String> hiddenBesideObserver(DataDirectory data) {
+        try {
+            Optional<Path> point = DataDirLock.mountPoint(data);
+            return point.isEmpty()
+                    ? Optional.empty()
+                    : Optional.ofNullable(LiveMount.at(point.get()).status().database())
+                            .map(NodeStatus.Database::hiddenFiles)
+                            .filter(line -> !line.isEmpty());
+        } catch (UserException silent) {
+            return Optional.empty(); // the export does not depend on the daemon
+        }
+    }
+
+    private static Optional<Long> writeState(DataDirectory data, Path target, PrintWriter err)
             throws IOException {
         if (!DataDirLock.isTakenByPmxcfs(data)) {
             Optional<Long> rebuilt = exportIfRebuilt(data, target, err);
@@ -185,6 +220,7 @@ public final class DbCommand extends CommandGroup {
                     if (DataDirLock.isTakenByPmxcfs(data) || !exportWithJournal(data, copy)) {
                         exportDatabase(data, copy);
                     }
+                    warnOfHiddenFiles(data, copy, err());
                     return copy;
                 });
         long bytes = Files.size(target);
@@ -261,6 +297,7 @@ public final class DbCommand extends CommandGroup {
             requireNoMember(data);
             List<String> kept = List.of();
             if (acceptEdits && ReadOnlyJournal.isIn(data.journal())) {
+                HiddenFiles.requireNone(source, HiddenFiles.in(source, true));
                 takeOver(data, source, json.text());
             } else {
                 kept = replace(data, source, acceptEdits, json.text());
@@ -275,7 +312,13 @@ public final class DbCommand extends CommandGroup {
             throws IOException {
         Instant now = Instant.now();
         List<String> kept = new ArrayList<>();
-        Optional<Path> database = Backups.importFrom(source, data.database(), acceptEdits, now);
+        Optional<Path> database =
+                Backups.importFrom(
+                        source,
+                        data.database(),
+                        acceptEdits,
+                        now,
+                        copy -> HiddenFiles.requireNone(source, HiddenFiles.in(copy, false)));
         if (database.isPresent()) {
             text.println("backed up the old database as " + database.get());
             kept.add(database.get().toString());
@@ -324,6 +367,14 @@ public final class DbCommand extends CommandGroup {
             StoppedNode.open(data, out()::println).close();
             Backups.exportTo(data.database(), copy);
             openEditor(editor, copy);
+            Optional<String> refusal =
+                    HiddenFiles.describe(
+                            copy,
+                            HiddenFiles.in(copy, true),
+                            "nothing was imported: repeat the edit, and also delete or move these rows");
+            if (refusal.isPresent()) {
+                throw new UserException(refusal.get());
+            }
             takeOver(data, copy, out());
         } finally {
             Backups.discard(copy);
@@ -344,6 +395,29 @@ public final class DbCommand extends CommandGroup {
             throw new UserException(
                     editor + " exited with status " + status + ": nothing was imported");
         }
+    }
+
+    @Command(
+            name = "repair",
+            description = {
+                "Bring back the files that duplicate, orphaned or invalid rows hide.",
+                "Stop the service first, unless 'health' reports the files on a node of a cluster. Directories of one name are merged. A file whose path or guest id is taken, or that has no path, goes to priv/lost+found. It shows its plan, asks, and keeps a backup."
+            },
+            footer = {"  jpmxcfs db repair", "  jpmxcfs db repair /root/backup.db"})
+    void repair(
+            @Parameters(
+                            paramLabel = "FILE",
+                            arity = "0..1",
+                            description =
+                                    "Another database, such as a backup (default: that of the node).")
+                    Path file,
+            @Mixin DataDirOption dataDir,
+            @Mixin YesOption yes,
+            @Mixin JsonOption json)
+            throws IOException {
+        DbRepair repair = new DbRepair(yes, json.text());
+        json.print(
+                file == null ? repair.ofNode(dataDir.directory()) : repair.ofFile(existing(file)));
     }
 
     @Command(
@@ -376,12 +450,18 @@ public final class DbCommand extends CommandGroup {
         String nextStart = next == null ? null : text(next);
         List<Finding> findings = new ArrayList<>();
         DatabaseOrigin.Kind origin;
+        List<SkippedFile> hidden;
         try (ReadableDatabase readable = ReadableDatabase.of(database)) {
             findings.addAll(
                     file == null
                             ? findingsOfNode(readable.path())
                             : DatabaseCheck.check(readable.path()));
             origin = DatabaseOrigin.of(readable.path()).kind();
+            boolean isEdited =
+                    next != null
+                            && origin != DatabaseOrigin.Kind.OURS
+                            && Files.exists(dataDir.find().journal());
+            hidden = HiddenFiles.in(readable.path(), isEdited);
         }
         boolean isRebuilt = next != null && next.decision().tree() == StartDecision.Tree.JOURNAL;
         if (SqliteStore.hasFailed(database)) {
@@ -394,6 +474,14 @@ public final class DbCommand extends CommandGroup {
                     new Finding(
                             Finding.Severity.DAMAGE,
                             "it cannot be written, or does not match the journal"));
+        }
+        if (!isRebuilt) {
+            HiddenFiles.describe(database, hidden, HiddenFiles.repairOf(database))
+                    .ifPresent(text -> findings.add(new Finding(Finding.Severity.DAMAGE, text)));
+        }
+        if (file == null && Files.notExists(dataDir.find().observerMark())) {
+            HiddenFiles.warning(dataDir.find(), List.of(), HiddenFiles.repairOf(dataDir.find()))
+                    .ifPresent(text -> findings.add(new Finding(Finding.Severity.WARNING, text)));
         }
         boolean isDamaged = hasDamage(findings);
         List<Found> found = findings.stream().map(Found::of).toList();

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.HiddenFiles;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeRecord.Adoption;
 import org.jpmxcfs.fuse.files.Printable;
@@ -160,31 +161,43 @@ public record FormerTree(Tree tree, String place, List<String> warnings, Closeab
         }
     }
 
-    /** The tree of a database, a directory with one, or a dump that ends with {@code .sql.gz}. */
+    /**
+     * The tree of a database, a directory with one, or a dump that ends with {@code .sql.gz}.
+     * Refuses one with hidden files, which may be guests.
+     */
     public static FormerTree in(Path file) throws IOException {
-        Path database = Files.isDirectory(file) ? new DataDirectory(file).database() : file;
-        DatabaseReader reader =
-                file.toString().endsWith(DUMP)
-                        ? restored(file)
-                        : DatabaseReader.openEdited(database);
-        try {
-            Tree tree = reader.loadEdited(new ArrayList<>());
-            return new FormerTree(tree, file.toString(), List.of(), reader::close);
-        } catch (IOException | RuntimeException e) {
-            reader.close();
-            throw e;
+        if (!file.toString().endsWith(DUMP)) {
+            Path database = Files.isDirectory(file) ? new DataDirectory(file).database() : file;
+            HiddenFiles.requireNone(database, HiddenFiles.in(database, true));
+            return read(database, file);
         }
-    }
-
-    /** The database exists only as long as it is open. */
-    private static DatabaseReader restored(Path dump) throws IOException {
+        // The database of a dump exists only as long as it is open.
         Path directory = Files.createTempDirectory("jpmxcfs-dump");
         try {
             Path database = new DataDirectory(directory).database();
-            SqlDump.restore(dump, database);
-            return DatabaseReader.openEdited(database);
+            SqlDump.restore(file, database);
+            Optional<String> refusal =
+                    HiddenFiles.describe(
+                            file,
+                            HiddenFiles.in(database, true),
+                            "load it into a new FILE with zcat and sqlite3, run 'jpmxcfs db repair FILE', and name that file with --from");
+            if (refusal.isPresent()) {
+                throw new UserException(refusal.get());
+            }
+            return read(database, file);
         } finally {
             FileTree.delete(directory);
+        }
+    }
+
+    private static FormerTree read(Path database, Path place) throws IOException {
+        DatabaseReader reader = DatabaseReader.openEdited(database);
+        try {
+            Tree tree = reader.loadEdited(new ArrayList<>());
+            return new FormerTree(tree, place.toString(), List.of(), reader::close);
+        } catch (IOException | RuntimeException e) {
+            reader.close();
+            throw e;
         }
     }
 

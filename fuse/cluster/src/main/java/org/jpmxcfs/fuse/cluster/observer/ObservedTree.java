@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.Gap;
 import org.jpmxcfs.fuse.cluster.ordering.authors.PartialTransfer;
 import org.jpmxcfs.fuse.data.DatabaseImport;
+import org.jpmxcfs.fuse.data.HiddenFiles;
 import org.jpmxcfs.fuse.data.PlannedStop;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.log.FileIdentity;
@@ -247,6 +248,7 @@ final class ObservedTree implements AutoCloseable {
             List<String> leftOut = new ArrayList<>();
             Tree wanted = now.loadEdited(leftOut);
             leftOut.forEach(line -> LOG.warn("{}: {}", database, line));
+            materializer.setHiddenFiles(leftOut.isEmpty() ? List.of() : HiddenFiles.in(copy, true));
             while (readOne()) {
                 // Some may have come before the copy was made.
             }

@@ -28,7 +28,7 @@ class StatusMetricsTest {
                         new NodeStatus.Journal(
                                 2, 12, 10, 0, 0, 0, 0, 4096L, null, 0L, 60L, null, 8192, null, "",
                                 "", "", "", "", ""),
-                        new NodeStatus.Database(11, 1500, 3, true, 4, 5, 6, null, "", ""),
+                        new NodeStatus.Database(11, 1500, 3, true, 4, 5, 6, null, "", "", ""),
                         new NodeStatus.Ipc("s", 21, 22, null),
                         null,
                         new NodeStatus.Baseline("/root/pve", List.of("storage.cfg"), ""),

@@ -138,7 +138,7 @@ class PlantedSecretsIT {
             cluster move-leader, cluster recover, cluster remove, cluster set-addresses
             cluster status, cluster switch-engine
             node adopt, node backup, node restore, node separate, node show
-            db backup, db edit, db export, db import
+            db backup, db edit, db export, db import, db repair
             journal repair, journal stat, journal verify
             stray drop, stray list, stray take
             """;

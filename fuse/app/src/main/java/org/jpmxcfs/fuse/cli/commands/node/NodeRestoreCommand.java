@@ -31,6 +31,7 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.HiddenFiles;
 import org.jpmxcfs.fuse.machine.systemd.HostName;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
@@ -130,7 +131,7 @@ final class NodeRestoreCommand extends PrintingCommand {
             RestorePlan plan =
                     RestorePlan.of(
                             reader.manifest(), options.root(), wantedParts(), newCluster != null);
-            show(plan, data);
+            show(plan, content.path(), data);
             if (!options.isDryRun()) {
                 options.confirm(
                         "The old machine of "
@@ -174,7 +175,7 @@ final class NodeRestoreCommand extends PrintingCommand {
 
     private record Answer(String node, String time, List<String> changes, List<String> warnings) {}
 
-    private void show(RestorePlan plan, DataDirectory data) throws IOException {
+    private void show(RestorePlan plan, Path content, DataDirectory data) throws IOException {
         Manifest manifest = plan.manifest();
         List<String> changes = new ArrayList<>(plan.lines(data.path()));
         List<String> warnings = new ArrayList<>(plan.warnings());
@@ -189,6 +190,13 @@ final class NodeRestoreCommand extends PrintingCommand {
             warnings.add(
                     "the host name %s is not the node's name, by which Proxmox finds the node: write %s into /etc/hostname, unless the node ran with --node"
                             .formatted(host, manifest.node()));
+        }
+        if (plan.changesTree()) {
+            HiddenFiles.describe(
+                            Path.of(Manifest.DATABASE),
+                            HiddenFiles.in(content.resolve(Manifest.DATABASE), false),
+                            "after the restore, 'jpmxcfs db repair' puts them into the tree")
+                    .ifPresent(warnings::add);
         }
         plan.historyLoss().ifPresent(changes::add);
         if (options.json.isWanted()) {

@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.backup.ReadableDatabase;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Handover;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Step;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.switchover.DiskCheck;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DatabaseFingerprint;
+import org.jpmxcfs.fuse.data.HiddenFiles;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.machine.systemd.AliasDropIns;
 import org.jpmxcfs.fuse.machine.systemd.AliasDropIns.Finding;
@@ -24,6 +27,7 @@ import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.log.util.Flock;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 
 /**
  * Plans the installation and removal of the units, by who serves the node. It holds a lock, so that
@@ -132,6 +136,7 @@ public final class NodeSwitch implements AutoCloseable {
         }
         boolean isObserved = isObserved();
         String options = serviceOptions(given, isObserved);
+        requireNoHiddenFiles(server, inRoot(dataDir(options)), isObserved);
         boolean isHandover =
                 server == Server.PMXCFS || (isUnfinished() && server != Server.JPMXCFS_BY_HAND);
 
@@ -166,6 +171,35 @@ public final class NodeSwitch implements AutoCloseable {
                                 PMXCFS, JPMXCFS, new HaPause(systemctl, before), plan, rollback)),
                 List.of(),
                 () -> List.of("jpmxcfs serves /etc/pve; to go back: jpmxcfs service uninstall"));
+    }
+
+    /**
+     * Refuses a database that the first start would refuse, before pmxcfs is stopped. After a crash
+     * of jpmxcfs, only the start can tell such a database from one that it rebuilds.
+     */
+    private static void requireNoHiddenFiles(Server server, DataDirectory data, boolean isObserved)
+            throws IOException {
+        if ((server != Server.PMXCFS && server != Server.NONE)
+                || !Files.isReadable(data.database())
+                || NodeState.isMember(data)) {
+            return;
+        }
+        boolean hasJournal = Files.exists(data.journal());
+        if (server == Server.NONE && hasJournal && DatabaseFingerprint.isLeftOpen(data)) {
+            return;
+        }
+        Optional<String> refusal;
+        try (ReadableDatabase readable = ReadableDatabase.of(data.database())) {
+            Path file = readable.path();
+            refusal =
+                    HiddenFiles.refusalOfStart(
+                            data, file, DatabaseOrigin.of(file), hasJournal || isObserved);
+        } catch (IOException unreadable) {
+            return; // the start reports that, and a handover is rolled back
+        }
+        if (refusal.isPresent()) {
+            throw new UserException(refusal.get());
+        }
     }
 
     /**
@@ -366,10 +400,13 @@ public final class NodeSwitch implements AutoCloseable {
         boolean areCarried = observes && own.isPlain() && (isInUse || isHandover);
         last.add(steps.deleteService(areCarried ? own.withoutShared().text() : options));
         List<String> outcome = uninstalled(server, isHandover, observes, allowsObserver);
+        DataDirectory data = inRoot(dataDir(options));
+        HiddenFiles.warning(data, List.of(), HiddenFiles.stoppedRepair(data))
+                .ifPresent(outcome::add);
         if (!isHandover) {
             first.add(steps.stopService());
             if (canStartPmxcfs) {
-                first.add(steps.completeDatabase(inRoot(dataDir(options))));
+                first.add(steps.completeDatabase(data));
             }
             first.add(steps.disableService());
             first.addAll(last);
