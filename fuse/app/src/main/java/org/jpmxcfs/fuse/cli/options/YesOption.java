@@ -33,6 +33,11 @@ public final class YesOption {
         } catch (IOException e) {
             throw new UserException(NO_TERMINAL, e);
         }
+        requireYes(answer);
+    }
+
+    /** Fails unless a typed line says yes. An empty line says no. */
+    static void requireYes(String answer) throws UserException {
         if (!answer.strip().matches("(?i)y|yes")) {
             throw new UserException("nothing was changed");
         }
