@@ -44,7 +44,9 @@ public interface Journal extends EntrySource, AutoCloseable {
 
     /**
      * Throws if the journal could only be opened for reading, and has not become writable since.
-     * The exception {@linkplain JournalException#isTemporary is temporary}.
+     * The exception {@linkplain JournalException#isTemporary is temporary}. Each engine of a
+     * cluster asks this before it takes part: a node that cannot store a change must not send or
+     * acknowledge one.
      */
     default void requireWritable() throws JournalException {}
 

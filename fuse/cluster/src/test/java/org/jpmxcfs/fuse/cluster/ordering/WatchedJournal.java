@@ -14,6 +14,7 @@ public final class WatchedJournal {
     public final Journal journal;
     public final List<List<Entry>> writes = new CopyOnWriteArrayList<>();
     public volatile long lastIndexMax = Long.MAX_VALUE; // a write beyond it finds the disk full
+    public volatile boolean isReadOnly; // as after a start on a disk that cannot be written
     public volatile int batchCountMax = Integer.MAX_VALUE;
     public volatile Runnable afterWrite = () -> {};
     private final Journal real;
@@ -37,6 +38,7 @@ public final class WatchedJournal {
             return switch (method.getName()) {
                 case "append" -> write(List.of(arguments[0]));
                 case "appendBatch" -> write((List<?>) arguments[0]);
+                case "requireWritable" -> requireWritable();
                 default -> method.invoke(real, arguments);
             };
         } catch (InvocationTargetException e) {
@@ -44,7 +46,15 @@ public final class WatchedJournal {
         }
     }
 
+    private Object requireWritable() throws JournalException {
+        if (isReadOnly) {
+            throw new JournalException(JournalException.Reason.UNAVAILABLE, "test: read-only");
+        }
+        return null;
+    }
+
     private int write(List<?> offered) throws JournalException {
+        requireWritable();
         int count = Math.min(offered.size(), batchCountMax);
         boolean fits = real.lastIndex() + count <= lastIndexMax;
         List<Entry> entries =

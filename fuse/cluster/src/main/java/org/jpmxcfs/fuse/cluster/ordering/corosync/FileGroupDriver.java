@@ -86,6 +86,11 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
         this.digests = digests;
         this.groupStatus = groupStatus;
         this.pauseNanosMax = pauseNanosMax;
+        try {
+            followed.requireWritable();
+        } catch (JournalException e) {
+            stayOut(e);
+        }
     }
 
     Outcome submit(List<FileChange> changes, Author by) {
@@ -258,13 +263,18 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
         String reason = isExpected ? e.getCause().getMessage() : "unexpected " + e;
         abandonCallers();
         if (e.getCause() instanceof JournalException failure && failure.isTemporary()) {
-            boolean isFull = failure.reason() == JournalException.Reason.FULL;
-            diskRefusal = isFull ? Refusal.NO_SPACE : Refusal.IO_ERROR;
-            groupStatus.trouble = reason;
+            stayOut(failure);
             return group -> group.fail(Mode.LEAVE, reason);
         }
         LOG.error("cannot store or update the tree of this node: {}", reason, e);
         return group -> group.fail(Mode.ERROR, reason);
+    }
+
+    /** Keeps this node out of the group, and without quorum, until the journal takes an entry. */
+    private void stayOut(JournalException failure) {
+        boolean isFull = failure.reason() == JournalException.Reason.FULL;
+        diskRefusal = isFull ? Refusal.NO_SPACE : Refusal.IO_ERROR;
+        groupStatus.trouble = failure.getMessage();
     }
 
     private final class Effects implements FileEffects {

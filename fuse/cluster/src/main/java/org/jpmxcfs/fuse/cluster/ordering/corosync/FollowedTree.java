@@ -248,6 +248,11 @@ final class FollowedTree {
         append(0, (int) timeSeconds, Author.UNKNOWN, line);
     }
 
+    /** See {@link Journal#requireWritable}. */
+    void requireWritable() throws JournalException {
+        journal.requireWritable();
+    }
+
     /** Whether the journal accepts entries: adds one without effect. */
     boolean isWritable() {
         try {

@@ -62,6 +62,23 @@ class FullDiskTest {
     }
 
     @Test
+    void shouldNotJoinUntilAJournalThatWasOpenedForReadingIsWritable() {
+        // given
+        journal.isReadOnly = true;
+
+        // when
+        FollowedTree followed = new FollowedTree(journal.journal, tree);
+        driver = new FileGroupDriver(tree, followed, Runnable::run, () -> {}, status, () -> 0);
+        driver.process(g -> g.setQuorate(true));
+
+        // then
+        assertEquals("test: read-only", status.trouble, "which denies the quorum");
+        assertFalse(driver.canJoin());
+        journal.isReadOnly = false;
+        assertJoinsWithSpace();
+    }
+
+    @Test
     void shouldJoinAgainAfterAChangeThatDidNotFit() {
         // given
         journal.lastIndexMax = 0;
