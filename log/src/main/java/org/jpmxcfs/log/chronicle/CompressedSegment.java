@@ -34,7 +34,7 @@ import org.jpmxcfs.log.util.BinarySearch;
 final class CompressedSegment implements SegmentBytes {
 
     /** More than any block has: a quarter MiB, a record, and Chronicle's own documents. */
-    private static final int BLOCK_BYTES_MAX = 4 << 20;
+    static final int BLOCK_BYTES_MAX = 4 << 20;
 
     /**
      * How often both forms of a block are tried; the smaller one is used until the next trial.
@@ -104,8 +104,9 @@ final class CompressedSegment implements SegmentBytes {
         int capacity = HEADER_BYTES + largest + (largest >>> 8) + 64 + TRAILER_BYTES;
         ByteBuffer member = ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN);
         Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
-        try (SegmentBytes from = SegmentBytes.open(segment);
+        try (SegmentBytes stored = SegmentBytes.open(segment);
                 FileChannel to = FileChannel.open(target, StandardOpenOption.WRITE)) {
+            SegmentBytes from = GunzippedSegment.decoding(stored);
             boolean isDelta = false;
             for (int i = 0; i < blocks.size(); i++) {
                 long startNanos = System.nanoTime();
@@ -136,8 +137,8 @@ final class CompressedSegment implements SegmentBytes {
                     }
                 }
                 short form = isDelta ? DELTA : PLAIN;
-                byte[] stored = isDelta ? coded : content;
-                compress(deflater, stored, length, form, block.firstIndex(), member.clear());
+                byte[] chosen = isDelta ? coded : content;
+                compress(deflater, chosen, length, form, block.firstIndex(), member.clear());
                 while (member.hasRemaining()) {
                     to.write(member);
                 }
@@ -188,8 +189,23 @@ final class CompressedSegment implements SegmentBytes {
 
     // --- reading --------------------------------------------------------------------------------
 
-    static CompressedSegment open(Path file) throws IOException {
-        return new CompressedSegment(PlainSegment.open(file));
+    /** Opens a file of this format, or one that a person has made with gzip. */
+    static SegmentBytes open(Path path) throws IOException {
+        PlainSegment file = PlainSegment.open(path);
+        try {
+            return !isIn(file) && GzippedSegment.isIn(file)
+                    ? new GzippedSegment(file)
+                    : new CompressedSegment(file);
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    /** Whether a file begins with a header of this format. */
+    static boolean isIn(PlainSegment file) throws IOException {
+        ByteBuffer first = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return fill(file, first, 0) && member(first.flip(), 0, HEADER_BYTES) != null;
     }
 
     private boolean findMember() throws IOException {

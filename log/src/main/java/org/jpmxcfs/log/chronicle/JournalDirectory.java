@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,13 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalException.Reason;
 import org.jpmxcfs.log.util.FileTree;
 
-/** Names, rights, locks and listing of the files in a journal directory. */
+/**
+ * Names, rights, locks and listing of the files in a journal directory.
+ *
+ * <p>A segment {@code NAME.cq4} may also have the file {@code NAME.cq4.gz}, which the journal or a
+ * person has made. {@link #isCompressed} decides by their contents which of the two is the segment.
+ * Files with other names are ignored.
+ */
 final class JournalDirectory {
     /** Segments get their cycle number and name from it. It does not decide when they end. */
     static final RollCycle ROLL_CYCLE = LegacyRollCycles.MINUTELY;
@@ -77,7 +84,10 @@ final class JournalDirectory {
     }
 
     static int cycleOf(Path file) {
-        String name = file.getFileName().toString();
+        return cycleOf(file.getFileName().toString());
+    }
+
+    private static int cycleOf(String name) {
         LocalDate month = LocalDate.of(number(name, 0, 4), number(name, 4, 6), 1);
         long days = month.toEpochDay() + number(name, 6, 8) - 1;
         long minutes = (days * 24 + number(name, 9, 11)) * 60 + number(name, 11, 13);
@@ -119,21 +129,90 @@ final class JournalDirectory {
         Set<String> names = names(directory);
         List<Path> segments = segments(directory, names);
         List<Path> unneeded = new ArrayList<>(leftOvers(segments, names));
-        segments.stream()
-                .filter(file -> names.contains(file.getFileName().toString()))
-                .filter(JournalDirectory::isCompressed)
-                .forEach(unneeded::add);
         unneeded.add(compressed(directory.resolve(COMPRESSING)));
         unneeded.add(directory.resolve(METADATA)); // where earlier versions had it
         for (Path leftOver : unneeded) {
-            try {
-                Files.deleteIfExists(leftOver);
-            } catch (IOException e) {
-                if (!SystemError.isDiskUnwritable(e)) { // otherwise the next start deletes it
-                    throw IoErrors.failed("cannot delete " + leftOver, e);
-                }
+            deleteIfWritable(leftOver, Files::deleteIfExists);
+        }
+        for (Path segment : segments) {
+            if (names.contains(segment.getFileName().toString())) {
+                deleteIfWritable(segment, JournalDirectory::deleteUncompressed);
             }
         }
+    }
+
+    private static void deleteIfWritable(Path file, Deletion deletion) throws JournalException {
+        try {
+            deletion.delete(file);
+        } catch (IOException e) {
+            if (!SystemError.isDiskUnwritable(e)) { // otherwise the next start deletes it
+                throw IoErrors.failed("cannot delete " + file, e);
+            }
+        }
+    }
+
+    @FunctionalInterface
+    interface Deletion {
+        void delete(Path file) throws IOException;
+    }
+
+    /**
+     * Deletes the uncompressed file of a compressed segment, if the compressed one is intact. If
+     * only the uncompressed one is intact, it becomes the segment.
+     */
+    static void deleteUncompressed(Path segment) throws IOException {
+        if (!Files.exists(segment) || !isCompressed(segment)) {
+            return;
+        }
+        if (isWhole(SegmentScan.open(segment, 0))) {
+            DurableFiles.delete(segment);
+        } else if (isWhole(SegmentScan.openUncompressed(segment))) {
+            renameWithDate(compressed(segment));
+        }
+    }
+
+    private static boolean isWhole(SegmentScan scan) throws IOException {
+        try (scan) {
+            while (scan.next() != null) {}
+            return scan.end().end() == SegmentScan.End.CLOSED;
+        }
+    }
+
+    /** Deletes a segment. A person's copy is renamed first, or it would become the segment. */
+    static void delete(Path segment, Deletion deletion) throws IOException {
+        try {
+            renameGzippedCopy(segment);
+        } catch (IOException e) {
+            SystemError.requireDiskFull(e); // the space matters more than the copy
+        }
+        deletion.delete(segment);
+        deletion.delete(compressed(segment));
+    }
+
+    /** Frees the name of a segment's compressed file if a person's copy has it. */
+    static void renameGzippedCopy(Path segment) throws IOException {
+        if (!isCompressed(segment) && Files.exists(compressed(segment))) {
+            renameWithDate(compressed(segment));
+        }
+    }
+
+    /** Gives a file of a segment a name that is ignored: {@code NAME.cq4.DATE[.gz]}. */
+    static void renameWithDate(Path file) throws IOException {
+        Path segment = segmentOf(file);
+        String date = DatedCopy.stamp(Files.getLastModifiedTime(file).toInstant());
+        String suffix = file.equals(segment) ? "" : COMPRESSED_SUFFIX;
+        DurableFiles.moveExisting(file, DatedCopy.free(Path.of(segment + "." + date + suffix)));
+    }
+
+    /** The name of the uncompressed file, for either file of a segment. */
+    static Path segmentOf(Path file) {
+        return file.resolveSibling(segmentOf(file.getFileName().toString()));
+    }
+
+    private static String segmentOf(String name) {
+        return name.endsWith(COMPRESSED_SUFFIX)
+                ? name.substring(0, name.length() - COMPRESSED_SUFFIX.length())
+                : name;
     }
 
     static Path compressed(Path segment) {
@@ -145,9 +224,35 @@ final class JournalDirectory {
         return new File(segment + COMPRESSED_SUFFIX);
     }
 
-    /** The file that Chronicle wrote may still exist, too. */
+    /**
+     * Whether a segment is read from its compressed file. If both files exist, a compressed file of
+     * the journal counts. One of gzip is a copy, which may be old or incomplete, unless gunzip was
+     * interrupted while it unpacked that file.
+     */
     static boolean isCompressed(Path segment) {
-        return compressedFile(segment).exists();
+        if (!compressedFile(segment).exists()) {
+            return false;
+        }
+        if (!segment.toFile().exists()) {
+            return true;
+        }
+        try (PlainSegment file = PlainSegment.open(compressed(segment))) {
+            return CompressedSegment.isIn(file) || GzippedSegment.continues(file, segment);
+        } catch (IOException unreadableOrDeleted) {
+            return !segment.toFile().exists();
+        }
+    }
+
+    /** Whether a segment is read from a file that a person has made with gzip. */
+    static boolean isGzipped(Path segment) {
+        if (!isCompressed(segment)) {
+            return false;
+        }
+        try (SegmentBytes bytes = CompressedSegment.open(compressed(segment))) {
+            return bytes instanceof GzippedSegment;
+        } catch (IOException unreadableOrDeleted) {
+            return false;
+        }
     }
 
     static Path storedFile(Path segment) {
@@ -179,20 +284,11 @@ final class JournalDirectory {
         return new HashSet<>(Arrays.asList(names));
     }
 
-    private static List<Path> segments(Path directory, Set<String> names) throws JournalException {
+    private static List<Path> segments(Path directory, Set<String> names) {
         Set<String> segments = new TreeSet<>();
         for (String name : names) {
-            String segment =
-                    name.endsWith(COMPRESSED_SUFFIX)
-                            ? name.substring(0, name.length() - COMPRESSED_SUFFIX.length())
-                            : name;
-            if (isSegment(segment)) {
-                segments.add(segment);
-            } else if (!isKnown(name)) {
-                throw new JournalException(
-                        Reason.FOREIGN,
-                        directory.resolve(name)
-                                + " is not part of a journal; move it out of the directory");
+            if (isSegment(segmentOf(name))) {
+                segments.add(segmentOf(name));
             }
         }
         return segments.stream().map(directory::resolve).collect(Collectors.toList());
@@ -225,12 +321,12 @@ final class JournalDirectory {
     }
 
     // A regular expression takes several times as long, which counts with hundreds of segments.
-    private static boolean isSegment(String name) {
+    static boolean isSegment(String name) {
         try {
             return name.length() == NAME_FORM.length() + SUFFIX.length()
                     && name.endsWith(SUFFIX)
                     && name.charAt(NAME_FORM.indexOf('-')) == '-'
-                    && cycleOf(Path.of(name)) >= 0;
+                    && cycleOf(name) >= 0;
         } catch (NumberFormatException | DateTimeException other) {
             return false;
         }
@@ -240,17 +336,28 @@ final class JournalDirectory {
         return name.equals("lock") // of earlier versions
                 || name.equals(METADATA)
                 || name.equals("lost+found")
-                || isCopy(name)
                 || name.startsWith(".");
     }
 
-    /** Whether a repair has kept a file, or an administrator, as in {@code NAME.cq4.bak}. */
-    static boolean isCopy(String name) {
-        int length = NAME_FORM.length() + SUFFIX.length();
-        return name.contains(ASIDE)
-                || (name.length() > length
-                        && isSegment(name.substring(0, length))
-                        && !name.substring(length).equals(COMPRESSED_SUFFIX));
+    /** Whether a file is neither a segment nor one of the other files that belong beside them. */
+    static boolean isUnused(Path file) {
+        String name = file.getFileName().toString();
+        return isSegment(segmentOf(name))
+                ? !storedFile(segmentOf(file)).equals(file)
+                : !isKnown(name);
+    }
+
+    /** Refuses a directory that has other files and no segment, as its path is probably wrong. */
+    static void refuseOtherUse(Path directory) throws JournalException {
+        Set<String> names = names(directory);
+        Optional<String> other =
+                names.stream().filter(name -> !isKnown(name) && !name.contains(ASIDE)).findAny();
+        if (other.isPresent() && segments(directory, names).isEmpty()) {
+            throw new JournalException(
+                    Reason.FOREIGN,
+                    "%s has no journal, but other files such as %s; use an empty directory"
+                            .formatted(directory, other.get()));
+        }
     }
 
     static void createDirectory(Path directory) throws JournalException {

@@ -23,6 +23,7 @@ import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.util.DiskSpace;
 
 /**
  * Examines and repairs a journal directory whose files may be damaged, or mixed with the files of a
@@ -375,7 +376,9 @@ public final class JournalFiles {
         List<Segment> candidates =
                 segments.stream()
                         .filter(segment -> table.endOf(segment) > index)
-                        .takeWhile(segment -> Files.exists(segment.file()))
+                        .takeWhile(segment ->
+                                Files.exists(segment.file())
+                                        || JournalDirectory.isGzipped(segment.file()))
                         .toList();
         try {
             for (Segment segment : candidates) {
@@ -397,15 +400,33 @@ public final class JournalFiles {
 
     // --- repairing ------------------------------------------------------------------------------
 
-    /** The copies of segments that repairs and administrators have kept. */
+    /**
+     * The files that the journal neither reads nor changes: the copies that repairs have kept, and
+     * the {@linkplain #foreignIn foreign} files. Any of them may hold entries.
+     */
     public static List<Path> keptIn(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> JournalDirectory.isCopy(file.getFileName().toString()))
-                    .toList();
+            return files.filter(JournalDirectory::isUnused).sorted().toList();
         }
+    }
+
+    /** The files that others have put into a journal's directory, such as copies of segments. */
+    public static List<Path> foreignIn(Path directory) throws IOException {
+        return keptIn(directory).stream().filter(file -> !hasOwnName(file)).toList();
+    }
+
+    /** An uncompressed segment is unused only until a writer deletes it. */
+    private static boolean hasOwnName(Path file) {
+        String name = file.getFileName().toString();
+        return name.contains(JournalDirectory.ASIDE) || JournalDirectory.isSegment(name);
+    }
+
+    /** Deletes a segment of a journal that has no writer, and frees its space at once. */
+    public static void reclaim(JournalStat.SegmentStat segment) throws IOException {
+        JournalDirectory.delete(JournalDirectory.segmentOf(segment.file()), DiskSpace::reclaim);
     }
 
     /** Renames the unusable files of the last {@link #check}, and returns their dated names. */

@@ -88,6 +88,7 @@ final class JournalScan {
                 && !hasWriterFailed
                 && newest.end() != SegmentScan.End.CLOSED
                 && unfinished == null
+                && !JournalDirectory.isCompressed(newestSegment().file())
                 && !records.isStopped()
                 && records.startFormat == RecordCodec.START_FORMAT
                 && nextBoot().equals(newestSegment().start().boot());

@@ -11,10 +11,10 @@ import java.util.Set;
 
 /** A file as it is stored. A page that the disk cannot read appears as wrong bytes. */
 final class PlainSegment implements SegmentBytes {
-    private static final int PAGE_BYTES = 4 << 10;
+    static final int PAGE_BYTES = 4 << 10;
 
     /** No record has such a length. Zeros would look like the end of an open segment. */
-    private static final byte FILLER = 0x3f;
+    static final byte FILLER = 0x3f;
 
     private final Path file;
     private final FileChannel channel;

@@ -63,7 +63,11 @@ final class Repair {
      * Puts a rebuilt segment in place. Returns the dated name of its former file, if it had one.
      */
     static Optional<Path> exchange(Path damaged, Path rebuilt, Instant now) throws IOException {
+        JournalDirectory.renameGzippedCopy(damaged);
         Path file = JournalDirectory.storedFile(damaged);
+        if (!file.equals(damaged) && Files.exists(damaged)) {
+            JournalDirectory.renameWithDate(damaged); // it was not read, and may be intact
+        }
         Optional<Path> kept = Optional.empty();
         if (Files.exists(file)) {
             kept = Optional.of(Files.createLink(JournalDirectory.asideOf(file, now), file));

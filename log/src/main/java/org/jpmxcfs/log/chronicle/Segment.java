@@ -9,7 +9,9 @@ import org.jpmxcfs.log.JournalException.Reason;
 record Segment(Path file, int cycle, SegmentStart start) {
     /** The size of its compressed file; 0 if it has none. */
     long compressedBytes() {
-        return JournalDirectory.compressedFile(file).length();
+        return JournalDirectory.isCompressed(file)
+                ? JournalDirectory.compressedFile(file).length()
+                : 0;
     }
 
     boolean exists() {

@@ -19,15 +19,17 @@ interface SegmentBytes extends Closeable {
 
     /** Opens a segment by its name while it is not compressed. */
     static SegmentBytes open(Path segment) throws IOException {
-        Path compressed = JournalDirectory.compressed(segment);
-        try {
-            return CompressedSegment.open(compressed);
-        } catch (NoSuchFileException notCompressed) {
+        if (!JournalDirectory.isCompressed(segment)) {
             try {
                 return PlainSegment.open(segment);
             } catch (NoSuchFileException compressedMeanwhile) {
-                return CompressedSegment.open(compressed);
+                // The other file is tried next.
             }
+        }
+        try {
+            return CompressedSegment.open(JournalDirectory.compressed(segment));
+        } catch (NoSuchFileException unpackedMeanwhile) {
+            return PlainSegment.open(segment);
         }
     }
 }

@@ -31,7 +31,8 @@ import org.jpmxcfs.log.util.DiskSpace;
  *
  * <p>After a disk error, the found segment is replaced by a copy. The kernel keeps a page that it
  * could not write in its cache, but marks it clean: reads show records that the disk lacks, and no
- * sync writes them. A power failure would leave a hole there, and cost all later entries.
+ * sync writes them. A power failure would leave a hole there, and cost all later entries. A found
+ * segment that a person has gzipped is also replaced by a copy, because it cannot be closed.
  *
  * <p>Only the thread that appends may use this class, except where a method says otherwise.
  *
@@ -74,7 +75,7 @@ final class SegmentLifecycle {
     private final RecordCodec codec = new RecordCodec();
     private final long foundBytes; // size of the found segment, with its closing mark
     private Path unclosed; // that segment while it is neither resumed nor closed; otherwise null
-    private boolean mustCopyFound; // its writer has failed, and no copy has replaced it yet
+    private boolean mustCopyFound; // it has failed or is gzipped, and no copy has replaced it yet
     private boolean isFoundSynced;
     private final long foundLastIndex;
     private Path unfinished; // a file after that segment, without entries; null for none
@@ -119,6 +120,7 @@ final class SegmentLifecycle {
         this.unfinished = found.unfinished;
         if (found.newest != null && found.newest.end() != SegmentScan.End.CLOSED) {
             unclosed = table.newest().file();
+            mustCopyFound |= JournalDirectory.isGzipped(unclosed);
         }
     }
 
@@ -253,7 +255,8 @@ final class SegmentLifecycle {
      */
     private void copyFound() throws JournalException {
         SegmentTable table = segments.segments();
-        boolean exists = !table.isEmpty() && Files.exists(table.newest().file());
+        boolean exists =
+                !table.isEmpty() && (Files.exists(table.newest().file()) || isFoundGzipped());
         if (exists && lacksSpaceForCopy()) {
             throw noSpaceForCopy();
         }
@@ -268,11 +271,20 @@ final class SegmentLifecycle {
                 throw noSpaceForCopy();
             }
             throw notYetWritten(
-                    "cannot copy the newest segment of %s after a disk error"
-                            .formatted(config.directory()),
+                    "cannot copy the newest segment of %s %s"
+                            .formatted(config.directory(), reasonForCopy()),
                     e);
         }
         mustCopyFound = false;
+    }
+
+    private boolean isFoundGzipped() {
+        SegmentTable table = segments.segments();
+        return !table.isEmpty() && JournalDirectory.isGzipped(table.newest().file());
+    }
+
+    private String reasonForCopy() {
+        return isFoundGzipped() ? "out of its gzip file" : "after a disk error";
     }
 
     /** A copy that does not fit would fill the disk, for other programs too. */
@@ -285,8 +297,11 @@ final class SegmentLifecycle {
         neededBytes = foundBytes + COPY_MARGIN_BYTES;
         return new JournalException(
                 Reason.FULL,
-                "the journal %s needs %d MiB of free space to copy its newest segment after a disk error; changes are refused until then: free that space on its disk"
-                        .formatted(config.directory(), ((neededBytes - 1) >> 20) + 1));
+                "the journal %s needs %d MiB of free space to copy its newest segment %s; changes are refused until then: free that space on its disk"
+                        .formatted(
+                                config.directory(),
+                                ((neededBytes - 1) >> 20) + 1,
+                                reasonForCopy()));
     }
 
     /** Writing in place would not do: the file system may count those blocks as never written. */
@@ -302,7 +317,11 @@ final class SegmentLifecycle {
             if (copied.end() != SegmentScan.End.CLOSED || copied.offset() != end) {
                 throw new IOException("records that the disk has not written are lost");
             }
+            boolean wasGzipped = isFoundGzipped();
             DurableFiles.move(copy, found.file());
+            if (wasGzipped) {
+                Files.deleteIfExists(JournalDirectory.compressed(found.file()));
+            }
         } finally {
             Files.deleteIfExists(copy); // it may have filled the disk
         }

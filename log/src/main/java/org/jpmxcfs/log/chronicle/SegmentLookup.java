@@ -48,6 +48,10 @@ final class SegmentLookup implements EntryLookup {
                     && segments.holds(index, position)) {
                 open(segments.holding(index));
                 ByteBuffer record = documentAt(position.offset());
+                if (!codec.isIntact(record) && GunzippedSegment.mayBeCoded(record)) {
+                    bytes = GunzippedSegment.decoding(bytes);
+                    record = documentAt(position.offset());
+                }
                 if (codec.isIntact(record)
                         && RecordCodec.isEntry(record)
                         && !RecordCodec.isNewer(record)

@@ -57,7 +57,8 @@ final class SegmentScan implements AutoCloseable {
     private static final int SMALL_READ_BYTES = 4 << 10;
 
     private final RecordCodec codec = new RecordCodec();
-    private final SegmentBytes bytes;
+    private SegmentBytes bytes;
+    private boolean hasTriedDecoding;
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowAt;
     private int readBytes; // of the next read
@@ -147,7 +148,9 @@ final class SegmentScan implements AutoCloseable {
 
     /** Opens the file that Chronicle wrote, even if there is a compressed one. */
     static SegmentScan openUncompressed(Path file) throws IOException {
-        return new SegmentScan(PlainSegment.open(file), 0);
+        return JournalDirectory.isGzipped(file)
+                ? open(file, 0)
+                : new SegmentScan(PlainSegment.open(file), 0);
     }
 
     static SegmentScan openBefore(Path file, long index) throws IOException {
@@ -188,6 +191,12 @@ final class SegmentScan implements AutoCloseable {
             boolean isRecord = (word & META) == 0;
             ByteBuffer record = at(offset + WORD_BYTES, length);
             if (isRecord && !codec.isIntact(record)) {
+                if (!hasTriedDecoding && GunzippedSegment.mayBeCoded(record)) {
+                    hasTriedDecoding = true;
+                    bytes = GunzippedSegment.decoding(bytes);
+                    window.limit(0);
+                    continue;
+                }
                 return null;
             }
             recordOffset = offset;

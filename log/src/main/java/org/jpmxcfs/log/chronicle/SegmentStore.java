@@ -131,12 +131,8 @@ final class SegmentStore implements SegmentReader.Source {
         }
     }
 
-    @FunctionalInterface
-    private interface Deletion {
-        void delete(Path file) throws IOException;
-    }
-
-    private SegmentTable drop(long index, LongSupplier firstKept, Deletion deletion)
+    private SegmentTable drop(
+            long index, LongSupplier firstKept, JournalDirectory.Deletion deletion)
             throws IOException {
         synchronized (files) {
             SegmentTable old = table;
@@ -146,8 +142,7 @@ final class SegmentStore implements SegmentReader.Source {
             for (Segment segment : old.all()) {
                 if (!isKnown(segment)) {
                     compressedSizes.remove(segment.start().number());
-                    deletion.delete(segment.file());
-                    deletion.delete(JournalDirectory.compressed(segment.file()));
+                    JournalDirectory.delete(segment.file(), deletion);
                 }
             }
             if (old != table) {
@@ -203,7 +198,10 @@ final class SegmentStore implements SegmentReader.Source {
     }
 
     private boolean compress(Segment segment, LongPredicate pace) throws IOException {
-        if (!JournalDirectory.isCompressed(segment.file())) {
+        if (JournalDirectory.isCompressed(segment.file())
+                && !JournalDirectory.isGzipped(segment.file())) {
+            JournalDirectory.deleteUncompressed(segment.file());
+        } else {
             List<Block> blocks = new ArrayList<>();
             SegmentScan.Found found = BlockLayout.find(segment.file(), blocks);
             if (found.end() != SegmentScan.End.CLOSED) {
@@ -214,7 +212,6 @@ final class SegmentStore implements SegmentReader.Source {
                 return false;
             }
         }
-        Files.deleteIfExists(segment.file());
         compressedNumber = segment.start().number();
         return true;
     }
@@ -275,11 +272,10 @@ final class SegmentStore implements SegmentReader.Source {
             if (!writeCompressed(segment, blocks, found, rewriter::rewrite, pace)) {
                 return !isKnown(segment);
             }
+            DurableFiles.sync(directory); // the uncompressed file must not come back
         }
         // An earlier call may have failed before it deleted the uncompressed file.
-        if (JournalDirectory.isCompressed(segment.file()) && Files.deleteIfExists(segment.file())) {
-            DurableFiles.sync(directory);
-        }
+        JournalDirectory.deleteUncompressed(segment.file());
         return pace.test(System.nanoTime() - startNanos);
     }
 
@@ -311,8 +307,10 @@ final class SegmentStore implements SegmentReader.Source {
                 if (!isKnown(segment)) {
                     return false; // dropped meanwhile
                 }
+                JournalDirectory.renameGzippedCopy(segment.file());
                 DurableFiles.move(file, JournalDirectory.compressed(segment.file()));
                 compressedSizes.remove(segment.start().number());
+                Files.deleteIfExists(segment.file());
             }
             if (++unlistedCount > SegmentStarts.MISSING_MAX) {
                 SegmentStarts.write(directory, table.all());

@@ -83,7 +83,9 @@ final class WriterLock implements AutoCloseable {
     private void lockQueue(boolean isNode) throws JournalException {
         Path queue = directory.resolve(JournalDirectory.QUEUE);
         if (Files.notExists(queue)) {
-            JournalDirectory.list(directory); // refuses a directory that holds no journal
+            if (!isNode) {
+                JournalDirectory.refuseOtherUse(directory);
+            }
             try {
                 JournalDirectory.createDirectory(queue);
             } catch (JournalException readOnlyOrFull) {

@@ -67,7 +67,7 @@ public final class FileTree {
         options.add(StandardCopyOption.COPY_ATTRIBUTES);
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
-                Path copy = to.resolve(from.relativize(file).toString());
+                Path copy = to.resolve(from.relativize(file));
                 Files.copy(file, copy, options.toArray(CopyOption[]::new));
             }
         }

@@ -121,7 +121,7 @@ class WriterLockTest {
     void shouldReleaseTheLockIfTheJournalCannotBeOpened() throws Exception {
         // given
         open().close();
-        Path foreign = Files.createFile(directory().resolve("foreign"));
+        Path foreign = Files.writeString(directory().resolve("20000101-0000.cq4"), "foreign");
 
         // when
         assertEquals(Reason.FOREIGN, assertThrows(JournalException.class, this::open).reason());

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.JournalFiles;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 
 /** The directory where a node keeps its state: the one place that knows the names of its files. */
@@ -313,6 +314,7 @@ public record DataDirectory(Path path) {
     public List<Path> keptCopies() throws IOException {
         List<Path> kept = new ArrayList<>(JournalFiles.keptIn(journal()));
         kept.addAll(JournalFiles.keptIn(archive().records()));
+        kept.addAll(foreignTrees());
         for (Path directory : List.of(path, journal(), archive().directory())) {
             if (Files.isDirectory(directory)) {
                 try (Stream<Path> files = Files.list(directory)) {
@@ -322,6 +324,25 @@ public record DataDirectory(Path path) {
             }
         }
         return kept.stream().distinct().sorted().toList();
+    }
+
+    /** The files that others have put among the segments and the archive's trees. */
+    public List<Path> foreignFiles() throws IOException {
+        List<Path> foreign = new ArrayList<>(JournalFiles.foreignIn(journal()));
+        foreign.addAll(JournalFiles.foreignIn(archive().records()));
+        foreign.addAll(foreignTrees());
+        return foreign;
+    }
+
+    private List<Path> foreignTrees() throws IOException {
+        Path directory = archive().trees();
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        List<Path> trees = WholeTree.listIn(directory).stream().map(WholeTree::file).toList();
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> !trees.contains(file)).sorted().toList();
+        }
     }
 
     /** What was found in the bare mount point. */

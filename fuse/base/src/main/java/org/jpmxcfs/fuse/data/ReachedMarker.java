@@ -7,6 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.util.FileTree;
 
@@ -16,6 +17,9 @@ import org.jpmxcfs.log.util.FileTree;
  * FingerprintLine} by an older one. Here it adds a file, and removes none.
  */
 record ReachedMarker(Path directory) {
+    /** Files with other names are ignored. */
+    private static final Pattern NAME = Pattern.compile("[-0-9a-f]{36}\\.-?\\d+");
+
     /** The highest index of this journal; -1 if there is none. */
     long index(UUID journal) {
         String prefix = journal + ".";
@@ -56,6 +60,8 @@ record ReachedMarker(Path directory) {
 
     private List<String> names() {
         String[] names = directory.toFile().list();
-        return names == null ? List.of() : List.of(names);
+        return names == null
+                ? List.of()
+                : Stream.of(names).filter(NAME.asMatchPredicate()).toList();
     }
 }

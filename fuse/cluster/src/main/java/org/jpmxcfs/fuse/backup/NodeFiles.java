@@ -34,6 +34,7 @@ import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.Damage;
 import org.jpmxcfs.log.chronicle.JournalConfig;
+import org.jpmxcfs.log.chronicle.JournalFiles;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Sha256;
@@ -159,10 +160,11 @@ public final class NodeFiles {
 
     /** Copies the files of a journal that is open, and checks the copy. */
     private void copyJournal(Path directory, String name) throws IOException {
+        List<Path> unused = JournalFiles.keptIn(directory);
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
                 String below = directory.relativize(file).toString();
-                if (HISTORY.matcher(below).matches()) {
+                if (HISTORY.matcher(below).matches() && !unused.contains(file)) {
                     copy(file, name + below, Part.TREE);
                 }
             }

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.jpmxcfs.fuse.cluster.stopped.PredictedStart;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.util.FileTree;
@@ -143,10 +145,19 @@ class DamageMatrixTest {
                         Origin.FLUSHED,
                         1,
                         dir -> Files.delete(segments(dir).get(0))),
-                refuses(
-                        "foreign file",
-                        "move it out",
-                        dir -> Files.writeString(dir.resolve("journal/notes.txt"), "hello")),
+                starts("foreign files", Origin.BEHIND, 0, DamageMatrixTest::addForeignFiles),
+                starts("newest segment gzipped", Origin.BEHIND, 0, dir -> gzip(newest(dir))),
+                starts("gzipped after a stop", Origin.STOPPED, 0, dir -> gzip(newest(dir))),
+                starts(
+                        "all segments gzipped, database missing",
+                        Origin.BEHIND,
+                        1,
+                        dir -> {
+                            for (Path segment : segments(dir)) {
+                                gzip(segment);
+                            }
+                            Files.delete(database(dir));
+                        }),
                 starts("segment of another journal", Origin.BEHIND, 1, segmentOfAnother()),
                 starts(
                         "swapped segments, all stored",
@@ -321,6 +332,22 @@ class DamageMatrixTest {
             assertEquals(expected, again.digest());
             assertEquals(List.of(), again.repairs);
         }
+    }
+
+    private static void addForeignFiles(Path dir) throws IOException {
+        for (String name : List.of("journal", ".reached")) {
+            Path directory = Files.createDirectories(dir.resolve(name));
+            Files.writeString(directory.resolve("SHA256SUMS"), "hello");
+            Files.createFile(Files.createDirectory(directory.resolve("old")).resolve("notes"));
+        }
+    }
+
+    private static void gzip(Path file) throws IOException {
+        try (OutputStream out =
+                new GZIPOutputStream(Files.newOutputStream(Path.of(file + ".gz")))) {
+            Files.copy(file, out);
+        }
+        Files.delete(file);
     }
 
     // --- cases ----------------------------------------------------------------------------------

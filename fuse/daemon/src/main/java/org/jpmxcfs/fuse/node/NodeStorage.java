@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.node;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -33,6 +34,7 @@ import org.jpmxcfs.fuse.data.StartDecision.Mode;
 import org.jpmxcfs.fuse.data.StartFacts;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
@@ -50,6 +52,8 @@ import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.SyncStatus;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.DiskNames;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.FlushStatus;
 import org.jpmxcfs.materializer.Materializer;
@@ -64,6 +68,7 @@ import org.slf4j.LoggerFactory;
 /** Journal, tree and database of a node, and what keeps their files whole and within limits. */
 final class NodeStorage extends NodePart {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
+    private static final int FOREIGN_NAMES_MAX = 10;
 
     /** A backup on the same disk holds an append up for less. */
     private static final long APPEND_SECONDS_MAX = 8;
@@ -152,6 +157,7 @@ final class NodeStorage extends NodePart {
                 MemberCopy.refuse(member.get(), config.data(), DataDirectory.OF_SYSTEM);
             }
         }
+        warnOfForeignFiles();
         // An observer that begins has the database of pmxcfs, and no journal yet.
         boolean isExpected =
                 config.observed().isPresent() && Files.notExists(config.data().journal());
@@ -229,6 +235,24 @@ final class NodeStorage extends NodePart {
                                 archive,
                                 Disclosure.HARMLESS::shownLength,
                                 RedactionSearch::complete));
+    }
+
+    private void warnOfForeignFiles() {
+        try {
+            List<Path> foreign = config.data().foreignFiles();
+            if (!foreign.isEmpty()) {
+                LOG.warn(
+                        "ignoring {} that the history does not use: {}{}",
+                        Plural.of(foreign.size(), "file"),
+                        foreign.stream()
+                                .limit(FOREIGN_NAMES_MAX)
+                                .map(file -> Printable.name(DiskNames.ofPath(file)))
+                                .collect(Collectors.joining(", ")),
+                        foreign.size() > FOREIGN_NAMES_MAX ? ", ..." : "");
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("cannot list the journal", e); // opening it reports that
+        }
     }
 
     private boolean hasNoTree(StartDecision decision) throws IOException {

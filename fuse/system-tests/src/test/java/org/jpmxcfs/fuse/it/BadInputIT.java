@@ -160,13 +160,10 @@ class BadInputIT {
     }
 
     @Test
-    void shouldRefuseForeignFilesInTheJournal() throws IOException {
+    void shouldRefuseAnotherFileUnderTheNameOfASegment() throws IOException {
         Path journal = Files.createDirectory(daemon.data("journal"));
         Path foreign = Files.writeString(journal.resolve("20260102-0304.cq4"), "a diary");
         refused(FAILED, List.of(), foreign + " contains no journal records", "move it");
-
-        Files.move(foreign, journal.resolve("notes.txt"));
-        refused(FAILED, List.of(), journal + "/notes.txt is not part of a journal", "move it");
     }
 
     @Test
