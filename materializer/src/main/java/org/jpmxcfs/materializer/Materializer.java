@@ -577,7 +577,9 @@ public final class Materializer implements BackgroundSync, AutoCloseable {
     public void enableRepair(Path base, Path indexDirectory, InstantSource clock) {
         repair =
                 new DatabaseRepair(
-                        (target, index) -> rebuild(target, index, base, indexDirectory), clock);
+                        (target, index) -> rebuild(target, index, base, indexDirectory),
+                        clock,
+                        nanoClock);
         store().repairWith(repair);
     }
 

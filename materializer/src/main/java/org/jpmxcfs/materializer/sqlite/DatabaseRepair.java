@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.sqlite.ExternalWriteDetector.Touch;
 import org.slf4j.Logger;
@@ -26,9 +27,10 @@ public final class DatabaseRepair {
 
     private final Source source;
     private final InstantSource clock;
+    private final LongSupplier nanoClock;
     private volatile Runnable failureListener = () -> {};
     private volatile Owner owner = () -> {};
-    private Instant attempted = Instant.EPOCH; // when the last attempt ended
+    private long attemptedNanos; // when the last attempt ended
     private volatile Duration pause = Duration.ZERO;
     private StoreException refusal; // of the last attempt; null if it has succeeded
     private volatile String last;
@@ -47,14 +49,25 @@ public final class DatabaseRepair {
     }
 
     @FunctionalInterface
+    interface Copy {
+        void to(Path target) throws StoreException;
+    }
+
+    @FunctionalInterface
     interface Exchange {
         Optional<Path> run() throws StoreException;
     }
 
-    /** Creates a repair that takes the state from a source. */
-    public DatabaseRepair(Source source, InstantSource clock) {
+    /**
+     * Creates a repair that takes the state from a source.
+     *
+     * @param clock dates the files that are kept
+     * @param nanoClock measures the pauses, which setting the time must not change
+     */
+    public DatabaseRepair(Source source, InstantSource clock, LongSupplier nanoClock) {
         this.source = source;
         this.clock = clock;
+        this.nanoClock = nanoClock;
     }
 
     /**
@@ -82,16 +95,62 @@ public final class DatabaseRepair {
         return Optional.ofNullable(last);
     }
 
-    /** Writes the state as of an entry to a file beside a database. */
-    Path rewrite(Path database, long index) throws IOException {
-        Path target = DatabaseFiles.beside(database, REWRITTEN);
-        source.write(target, index);
-        return target;
+    /**
+     * Writes the stored state of a database to a new file. If the journal cannot give that state, a
+     * copy of the database will do.
+     *
+     * @param deleted copies the database if its name no longer leads to it
+     */
+    void rewrite(Path database, DatabasePosition state, Path target, Optional<Copy> deleted)
+            throws StoreException {
+        long neededBytes = 2 * database.toFile().length();
+        if (!WalSpaceCheck.hasSpace(database, neededBytes)) {
+            throw new StoreException(
+                    StoreException.Reason.FULL,
+                    "the disk lacks the %d KiB that a rebuild needs; free some space there"
+                            .formatted(neededBytes >> 10));
+        }
+        try {
+            source.write(target, state.appliedIndex());
+            requireState(state, DatabasePosition.of(target).orElse(DatabasePosition.NONE));
+        } catch (IOException lost) {
+            if (deleted.isPresent()) { // it ends with this process, so any copy is better than none
+                LOG.debug("{}: copying the deleted file, which is still open", database, lost);
+                deleted.get().to(target);
+            } else if (StoreException.mayPass(lost)) {
+                throw StoreException.of(database, lost);
+            } else {
+                copyIntact(database, state, target, lost);
+            }
+        }
     }
 
-    /** Copies the present database file to a dated name. */
-    Path keep(Path database, boolean isWhole) throws StoreException {
-        return Backups.keepCopy(database, isWhole, clock.instant());
+    private static void copyIntact(
+            Path database, DatabasePosition state, Path target, IOException lost)
+            throws StoreException {
+        try {
+            Backups.copyWhole(database, target);
+            requireState(state, DatabaseOrigin.requireIntact(target).position());
+        } catch (StoreException e) {
+            throw StoreException.mayPass(e)
+                    ? e
+                    : new StoreException(StoreException.Reason.DAMAGED, lost.getMessage(), lost);
+        }
+    }
+
+    private static void requireState(DatabasePosition state, DatabasePosition found)
+            throws StoreException {
+        if (found.appliedIndex() != state.appliedIndex()
+                || found.treeVersion() != state.treeVersion()) {
+            throw new StoreException(
+                    StoreException.Reason.MISMATCH,
+                    "the replay ends at entry %d with version %d, not at entry %d with version %d"
+                            .formatted(
+                                    found.appliedIndex(),
+                                    found.treeVersion(),
+                                    state.appliedIndex(),
+                                    state.treeVersion()));
+        }
     }
 
     /** Reports that another program had changed the file, and that it was repaired. */
@@ -123,8 +182,8 @@ public final class DatabaseRepair {
 
     /** Replaces a database that has failed. Throws why not, also during the pause. */
     void attempt(StoreException fault, Exchange exchange) throws StoreException {
-        Duration rest = Duration.between(attempted, now()).abs(); // the clock may be set back
-        if (rest.compareTo(pause) < 0) {
+        Duration rest = Duration.ofNanos(nanoClock.getAsLong() - attemptedNanos);
+        if (!pause.isZero() && rest.compareTo(pause) < 0) {
             throw refusal != null ? refusal : failedAgain(fault);
         }
         try {
@@ -143,7 +202,7 @@ public final class DatabaseRepair {
             refuse(fault, e);
             throw refusal;
         } finally {
-            attempted = now();
+            attemptedNanos = nanoClock.getAsLong();
             Duration doubled = pause.multipliedBy(2);
             if (pause.isZero() || rest.compareTo(PAUSE_RESET) > 0) {
                 pause = PAUSE_MIN;

@@ -42,14 +42,10 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private final Path file;
     private final ExternalWriteDetector writeDetector;
     private ContentReader ownReader;
-    private DatabaseReader frozen; // null except from freeze to thaw
-    private volatile ContentSource contents; // that reader, or the frozen file
+    private volatile ContentSource contents; // that reader, or the frozen one of the mode
     private RowWriter writer; // null after a failure, until the next use
-    private boolean awaitsSpace; // opened on a full disk: only read until a writer fits
-    private boolean closed;
     private DatabaseRepair repair; // null if repairs are not enabled
-    private StoreException fault; // why the file must be replaced; null while it is trusted
-    private boolean isReplacement; // of a failed file, and without a checkpoint so far
+    private StoreMode mode = StoreMode.TRUSTED;
     private volatile boolean isCheckpointed; // the database file alone is complete
     private volatile boolean isWriting;
     private volatile long writtenBytes;
@@ -62,7 +58,10 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         this.contents = ownReader;
         this.writeDetector = new ExternalWriteDetector(file);
         if (hasFailed(file)) {
-            fault = new StoreException(Reason.FAILED, file + ": an earlier write has failed");
+            mode =
+                    mode.after(
+                            new StoreException(
+                                    Reason.FAILED, file + ": an earlier write has failed"));
         }
     }
 
@@ -113,12 +112,11 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                         : "{}: the disk is read-only or failing; changes are written to this database once it works again",
                 file);
         SqliteStore store = new SqliteStore(file, new DatabaseOpening(file).verify(trouble));
-        if (isAlone) {
-            store.frozen = DatabaseReader.openFrozen(file);
-            store.contents = store.frozen;
-        }
-        store.awaitsSpace = true;
-        store.isCheckpointed = isAlone && store.fault == null;
+        Optional<DatabaseReader> frozen =
+                isAlone ? Optional.of(DatabaseReader.openFrozen(file)) : Optional.empty();
+        frozen.ifPresent(reader -> store.contents = reader);
+        store.mode = new StoreMode.AwaitingSpace(frozen, store.mode);
+        store.isCheckpointed = isAlone && store.mode.fault().isEmpty();
         store.writeDetector.replaced();
         return store;
     }
@@ -169,11 +167,15 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     /** Passes everything except the contents to a loader; see {@link DatabaseReader#load}. */
     public void load(TreeLoader loader) throws StoreException {
-        try (DatabaseReader reader = frozen != null ? DatabaseReader.openFrozen(file) : reader()) {
+        try (DatabaseReader reader = isFrozen() ? DatabaseReader.openFrozen(file) : reader()) {
             for (Finding warning : reader.load(loader)) {
                 LOG.warn("{}: {}", file, warning.text());
             }
         }
+    }
+
+    private boolean isFrozen() {
+        return mode.frozenReader().isPresent();
     }
 
     /** Opens a reader, which {@link DatabaseReader#pin} can keep at one moment. */
@@ -239,7 +241,8 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     }
 
     private void write(Writing work) throws StoreException {
-        if (closed) { // a new writer would leave a log beside the file that pmxcfs may have by now
+        // A new writer would leave a log beside the file that pmxcfs may have by now.
+        if (mode instanceof StoreMode.Closed) {
             throw new StoreException(Reason.FAILED, file + " is closed");
         }
         isWriting = true;
@@ -254,7 +257,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                     }
                 }
             }
-            rebuildAfter(fault);
+            rebuildAfter(mode.fault().orElseThrow());
             attempt(work);
         } finally {
             isWriting = false;
@@ -276,7 +279,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     /** Decides whether a failed write is retried in this file or a new one; returns its error. */
     private StoreException afterFailure(StoreException failure) {
         // Unless the disk has failed, a third file would fare as the second one.
-        boolean isRepeated = isReplacement && failure.mayBeOfFile();
+        boolean isRepeated = mode.isRebuilt() && failure.mayBeOfFile();
         if (failure.mayBeOfFile() && (!isRepeated || failure.isOfSystemCall())) {
             distrust(failure);
         }
@@ -293,18 +296,19 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         return isRepeated ? DatabaseRepair.failedAgain(failure) : failure;
     }
 
-    private void distrust(StoreException failure) {
-        fault = failure;
+    private StoreException distrust(StoreException failure) {
+        mode = mode.after(failure);
         isCheckpointed = false;
         DatabaseFiles.markFailed(file);
+        return failure;
     }
 
     private boolean needsRebuild() {
-        return fault != null && isRepairable();
+        return mode.fault().isPresent() && isRepairable();
     }
 
     private boolean isRepairable() {
-        return repair != null && !closed && (frozen == null || awaitsSpace);
+        return repair != null && mode.ownsName();
     }
 
     /**
@@ -323,7 +327,9 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             if (isCheckpointed && !WalSpaceCheck.isDiskFull(file)) {
                 writer().commit(state); // records it, which OrphanedWal needs after a crash
             }
-            isReplacement = false;
+            if (mode instanceof StoreMode.Rebuilt) {
+                mode = StoreMode.TRUSTED;
+            }
         });
     }
 
@@ -339,13 +345,13 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         } catch (ClosedByInterruptException | NoSuchFileException notOfTheDisk) {
             throw notOfTheDisk;
         } catch (IOException e) {
-            distrust(StoreException.of(file, e));
+            StoreException failure = distrust(StoreException.of(file, e));
             if (!needsRebuild()) {
-                throw fault;
+                throw failure;
             }
         }
         if (needsRebuild()) {
-            rebuildAfter(fault);
+            rebuildAfter(mode.fault().orElseThrow());
         }
         return state.appliedIndex();
     }
@@ -355,7 +361,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      * Throws {@code BUSY} while a reader uses an older state.
      */
     public synchronized void eraseRemnants() throws StoreException {
-        if (closed || frozen != null) {
+        if (!mode.ownsName() || isFrozen()) {
             return; // another file takes its place
         }
         repairIfTouched();
@@ -363,15 +369,15 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         if (!isCheckpointed) {
             throw heldByReader();
         }
+        Path rewritten = DatabaseFiles.beside(file, DatabaseRepair.REWRITTEN);
         try {
             writer();
-            exchange(copyOpenFile(), false);
+            copyOpenFile(rewritten);
+            exchange(rewritten, Keeping.NOTHING, StoreMode.TRUSTED);
         } catch (SQLException e) {
             throw StoreException.of(file, e);
-        } catch (IOException e) {
-            throw StoreException.of(file, e);
         } finally {
-            DatabaseFiles.delete(DatabaseFiles.beside(file, DatabaseRepair.REWRITTEN));
+            DatabaseFiles.delete(rewritten);
         }
     }
 
@@ -435,15 +441,13 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private RowWriter writer() throws SQLException, StoreException {
         if (writer == null) {
             writer = openWriter();
-            if (awaitsSpace) {
-                awaitsSpace = false;
-                thaw();
+            if (mode instanceof StoreMode.AwaitingSpace waiting) {
+                continueAs(waiting.next());
                 writeDetector.replaced();
             }
             // SQLite reads the log again, and silently ends it at a frame that the disk lacks.
             if (writer.position().appliedIndex() < state.appliedIndex()) {
-                distrust(StoreException.damaged(file, "it has lost its last commits", null));
-                throw fault;
+                throw distrust(StoreException.damaged(file, "it has lost its last commits", null));
             }
         }
         return writer;
@@ -455,12 +459,12 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      */
     private RowWriter openWriter() throws SQLException, StoreException {
         WalSpaceCheck.requireForOpening(file);
-        boolean hasReader = !closed && frozen == null && writeDetector.isInPlace();
+        boolean hasReader = !isFrozen() && writeDetector.isInPlace();
         try {
             if (hasReader) {
                 ownReader.close();
             }
-            return awaitsSpace
+            return mode instanceof StoreMode.AwaitingSpace
                     ? new DatabaseOpening(file).prepare(state -> new RowWriter(file))
                     : new RowWriter(file);
         } finally {
@@ -473,6 +477,16 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private void renewReader() {
         ownReader = new ContentReader(file, ContentReader.WAIT_MAX);
         contents = ownReader;
+    }
+
+    /** Changes to a mode without a frozen reader. */
+    private void continueAs(StoreMode next) {
+        if (isFrozen()) {
+            ownReader.close();
+            renewReader();
+            closeReplaced();
+        }
+        mode = next;
     }
 
     private void closeWriter() {
@@ -490,27 +504,31 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     /** Copies the log into the database file, deletes the log, and closes the database. Once. */
     @Override
     public synchronized void close() throws StoreException {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        ownReader.close();
-        if (awaitsSpace) {
-            if (frozen != null) {
-                frozen.close();
+        try {
+            boolean emptiesLog =
+                    switch (mode) {
+                        case StoreMode.Trusted _, StoreMode.Rebuilt _ -> true;
+                        case StoreMode.Failed _ -> repair == null;
+                        case StoreMode.AwaitingSpace _, StoreMode.Frozen _, StoreMode.Closed _ ->
+                                false;
+                    };
+            if (emptiesLog) {
+                attempt(this::emptyLog);
             }
-            return;
-        }
-        if (fault != null && repair != null) {
+        } finally {
+            ownReader.close();
             closeWriter();
-            return;
+            closeReplaced();
+            mode = StoreMode.CLOSED;
         }
-        attempt(() -> {
-            try (RowWriter last = writer()) {
-                writer = null;
-                last.emptyLog();
-            }
-        });
+    }
+
+    private void emptyLog() throws SQLException, StoreException {
+        try (RowWriter last = writer()) {
+            writer = null;
+            ownReader.close(); // only the last connection deletes the log
+            last.emptyLog();
+        }
     }
 
     // --- repair after a change by another program, or after damage -------------------------------
@@ -533,7 +551,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         }
         Touch touch;
         try {
-            touch = writeDetector.look(fault == null ? writer : null);
+            touch = writeDetector.look(mode.fault().isEmpty() ? writer : null);
         } catch (SQLException e) {
             LOG.debug(
                     "{}: cannot check whether another program has changed this database; assuming that it was changed",
@@ -542,7 +560,9 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             touch = Touch.CHANGED;
         }
         if (touch != Touch.NONE) {
-            repair.reportTouch(touch, rebuildFile(touch == Touch.CHANGED));
+            // No pause applies: the disk has not failed, and writes may wait for the new file.
+            Keeping keeping = touch == Touch.CHANGED ? Keeping.COPY_WITH_LOG : Keeping.COPY;
+            repair.reportTouch(touch, rebuild(keeping, StoreMode.TRUSTED));
         }
     }
 
@@ -551,7 +571,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         if (contents != seen) {
             return true;
         }
-        if (repair == null || closed || frozen != null) {
+        if (!isRepairable() || isFrozen()) {
             return false;
         }
         if (!writeDetector.isInPlace()) {
@@ -571,64 +591,11 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         }
     }
 
-    /** Replaces the file, which has failed, by a new one with the same position. */
+    /** Replaces the file, which has failed, unless the pause after the last attempt still lasts. */
     private void rebuildAfter(StoreException failure) throws StoreException {
-        Path rewritten = DatabaseFiles.beside(file, DatabaseRepair.REWRITTEN);
-        repair.attempt(
-                failure,
-                () -> {
-                    repair.requireOwner();
-                    try {
-                        rewriteFailed(rewritten);
-                        // A file that never held more than its predecessor is not worth keeping.
-                        Optional<Path> kept = exchange(rewritten, !isReplacement);
-                        isReplacement = true;
-                        return kept;
-                    } finally {
-                        DatabaseFiles.delete(rewritten);
-                    }
-                });
-    }
-
-    /** If the journal cannot give the stored state, an intact copy of the file will do. */
-    private void rewriteFailed(Path rewritten) throws StoreException {
-        long neededBytes = 2 * file.toFile().length();
-        if (!WalSpaceCheck.hasSpace(file, neededBytes)) {
-            throw new StoreException(
-                    Reason.FULL,
-                    "the disk lacks the %d KiB that a rebuild needs; free some space there"
-                            .formatted(neededBytes >> 10));
-        }
-        try {
-            repair.rewrite(file, state.appliedIndex());
-            requireState(DatabasePosition.of(rewritten).orElse(DatabasePosition.NONE));
-        } catch (IOException lost) {
-            if (StoreException.mayPass(lost)) {
-                throw StoreException.of(file, lost);
-            }
-            try {
-                Backups.copyWhole(file, rewritten);
-                requireState(DatabaseOrigin.requireIntact(rewritten).position());
-            } catch (StoreException e) {
-                throw StoreException.mayPass(e)
-                        ? e
-                        : new StoreException(Reason.DAMAGED, lost.getMessage(), lost);
-            }
-        }
-    }
-
-    private void requireState(DatabasePosition found) throws StoreException {
-        if (found.appliedIndex() != state.appliedIndex()
-                || found.treeVersion() != state.treeVersion()) {
-            throw new StoreException(
-                    Reason.MISMATCH,
-                    "the replay ends at entry %d with version %d, not at entry %d with version %d"
-                            .formatted(
-                                    found.appliedIndex(),
-                                    found.treeVersion(),
-                                    state.appliedIndex(),
-                                    state.treeVersion()));
-        }
+        // A file that never held more than its predecessor is not worth keeping.
+        Keeping keeping = mode.isRebuilt() ? Keeping.NOTHING : Keeping.AS_DAMAGED;
+        repair.attempt(failure, () -> rebuild(keeping, StoreMode.REBUILT));
     }
 
     private boolean repairDeleted() {
@@ -641,68 +608,67 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         }
     }
 
-    /**
-     * Rebuilds the database. Returns where the present file is kept, with its log if that is valid.
-     */
-    private Optional<Path> rebuildFile(boolean isLogValid) throws StoreException {
+    /** What stays of a file that is replaced. */
+    private enum Keeping {
+        NOTHING,
+        /** The file itself, under a dated name that marks it as damaged. */
+        AS_DAMAGED,
+        /** A copy of its bytes, because the log beside it belongs to the file before it. */
+        COPY,
+        COPY_WITH_LOG
+    }
+
+    /** Replaces the file by a new one with the same position; returns where the old one is. */
+    private Optional<Path> rebuild(Keeping keeping, StoreMode next) throws StoreException {
+        repair.requireOwner();
+        Path rewritten = DatabaseFiles.beside(file, DatabaseRepair.REWRITTEN);
+        // A file that has lost its name is only reachable through its writer.
+        Optional<DatabaseRepair.Copy> deleted =
+                writer == null || writeDetector.isInPlace()
+                        ? Optional.empty()
+                        : Optional.of(this::copyOpenFile);
         try {
-            repair.requireOwner();
-            Path rewritten = rewrite();
-            Optional<Path> kept =
-                    Files.exists(file)
-                            ? Optional.of(repair.keep(file, isLogValid))
-                            : Optional.empty();
-            exchange(rewritten, false);
-            return kept;
-        } catch (IOException e) {
-            throw StoreException.of(file, e);
+            repair.rewrite(file, state, rewritten, deleted);
+            return exchange(rewritten, keeping, next);
+        } finally {
+            if (writer != null || Files.exists(file)) { // otherwise it may be the only copy
+                DatabaseFiles.delete(rewritten);
+            }
         }
     }
 
     /** Meanwhile reads fail, and wait in {@link #repair} until they can be tried again. */
-    private Optional<Path> exchange(Path rewritten, boolean keepsOld) throws StoreException {
+    private Optional<Path> exchange(Path rewritten, Keeping keeping, StoreMode next)
+            throws StoreException {
+        Optional<Path> kept = Optional.empty();
+        if ((keeping == Keeping.COPY || keeping == Keeping.COPY_WITH_LOG) && Files.exists(file)) {
+            kept =
+                    Optional.of(
+                            Backups.keepCopy(file, keeping == Keeping.COPY_WITH_LOG, repair.now()));
+        }
         try {
             ownReader.close();
             closeWriter();
-            Optional<Path> kept = Optional.empty();
-            if (keepsOld) {
+            if (keeping == Keeping.AS_DAMAGED) {
                 kept = Backups.exchangeDamaged(rewritten, file, repair.now());
             } else {
                 DatabaseFiles.replace(rewritten, file);
             }
-            fault = null;
             writeDetector.replaced();
-            return kept;
         } finally {
-            renewReader();
-        }
-    }
-
-    /**
-     * Rebuilds the state from base and journal. If they are lost, too, copies our own file if it is
-     * still open.
-     */
-    private Path rewrite() throws IOException {
-        try {
-            return repair.rewrite(file, state.appliedIndex());
-        } catch (IOException lost) {
-            if (writer == null || writeDetector.isInPlace()) {
-                throw lost;
+            if (!isFrozen()) {
+                renewReader();
             }
-            LOG.debug(
-                    "{}: restoring the database from the deleted file, which is still open",
-                    file,
-                    lost);
-            return copyOpenFile();
         }
+        boolean isUnopened = mode instanceof StoreMode.AwaitingSpace;
+        continueAs(isUnopened ? new StoreMode.AwaitingSpace(Optional.empty(), next) : next);
+        return kept;
     }
 
-    private Path copyOpenFile() throws IOException {
-        Path copy = DatabaseFiles.beside(file, DatabaseRepair.REWRITTEN);
+    private void copyOpenFile(Path copy) throws StoreException {
         DatabaseFiles.createPrivate(copy);
         try {
             writer.copyTo(copy);
-            return copy;
         } catch (SQLException e) {
             throw StoreException.of(copy, e); // the writer stays open: it is all that is left
         }
@@ -720,7 +686,8 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             if (!copyLog()) {
                 throw heldByReader();
             }
-            frozen = DatabaseReader.openFrozen(file);
+            DatabaseReader frozen = DatabaseReader.openFrozen(file);
+            mode = new StoreMode.Frozen(frozen, mode);
             contents = frozen;
             ownReader.close();
             writer.close();
@@ -746,16 +713,16 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     /** Undoes {@link #freeze}, after the file got its name back. */
     synchronized void thaw() {
-        if (frozen != null && !awaitsSpace) {
-            renewReader();
-            closeReplaced();
-            frozen = null;
+        if (mode instanceof StoreMode.Frozen frozen) {
+            continueAs(frozen.next());
         }
     }
 
     public synchronized void closeReplaced() {
         try {
-            frozen.close();
+            if (isFrozen()) {
+                mode.frozenReader().orElseThrow().close();
+            }
         } catch (StoreException e) {
             LOG.debug(
                     "{}: the database was replaced, but the connection to the old file cannot be closed",

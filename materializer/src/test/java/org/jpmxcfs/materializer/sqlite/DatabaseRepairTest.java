@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits of the rule that a database which fails is rebuilt. */
 class DatabaseRepairTest {
@@ -39,6 +42,7 @@ class DatabaseRepairTest {
     private DatabaseRepair.Source source;
     private int rebuildCount;
     private Instant now = Instant.parse("2027-01-01T00:00:00Z");
+    private long nanos = Long.MIN_VALUE / 2; // its origin is arbitrary
 
     @BeforeEach
     void openADatabaseThatFailsItsNextFlush() throws IOException {
@@ -60,7 +64,8 @@ class DatabaseRepairTest {
                             rebuildCount++;
                             source.write(target, index);
                         },
-                        () -> now));
+                        () -> now,
+                        () -> nanos));
     }
 
     @AfterEach
@@ -87,10 +92,45 @@ class DatabaseRepairTest {
         assertTrue(failure.getMessage().contains("Input/output error"), failure::getMessage);
         assertEquals(1, rebuildCount);
         assertTrue(SqliteStore.hasFailed(file));
-        now = now.plusSeconds(1);
+        nanos += Duration.ofSeconds(1).toNanos();
         store.flush(second);
         assertEquals(2, DatabasePosition.indexOf(file));
         assertFalse(SqliteStore.hasFailed(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-365, 365})
+    void shouldPauseForTheSameTimeIfTheClockIsSet(int days) throws IOException {
+        // given a rebuild that has failed
+        DatabaseRepair.Source working = source;
+        source =
+                (target, _) -> {
+                    throw new FileSystemException(target.toString(), null, "Input/output error");
+                };
+        assertThrows(StoreException.class, () -> store.flush(second));
+        source = working;
+
+        // when
+        now = now.plus(Duration.ofDays(days));
+
+        // then
+        assertThrows(StoreException.class, () -> store.flush(second));
+        nanos += Duration.ofSeconds(1).toNanos();
+        store.flush(second);
+        assertEquals(2, DatabasePosition.indexOf(file));
+    }
+
+    @Test
+    void shouldNotReplaceADeletedFileByAnEarlierState() throws IOException {
+        // given
+        source = (target, _) -> Backups.copyWhole(empty, target);
+        Files.delete(file);
+
+        // when
+        store.repairIfTouched();
+
+        // then
+        assertEquals(1, DatabasePosition.indexOf(file));
     }
 
     @Test
@@ -101,7 +141,7 @@ class DatabaseRepairTest {
         for (int i = 0; i < 3; i++) {
             // when
             StoreException failure = assertThrows(StoreException.class, () -> store.flush(second));
-            now = now.plusSeconds(3600);
+            nanos += Duration.ofHours(1).toNanos();
 
             // then
             assertTrue(failure.getMessage().contains("just rebuilt"), failure::getMessage);
