@@ -1,8 +1,10 @@
 package org.jpmxcfs.materializer;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
@@ -20,7 +22,8 @@ import org.jpmxcfs.materializer.tree.Tree;
  * the file keeps a mixture of pages from before and after. Each of its rows is then one that the
  * journal has written at some time, while a program that edits leaves other rows. Only a deleted
  * row, or another content of the same size, can have either cause. It counts as an edit unless the
- * journal has changed that row, too, or something else shows an interrupted checkpoint.
+ * journal has changed that row, too, or something else shows an interrupted checkpoint. Since that
+ * is a guess, {@link #doubtfulPaths} names the rows.
  */
 public final class TornCheckpoint {
     private final DatabaseReader file;
@@ -32,6 +35,8 @@ public final class TornCheckpoint {
 
     /** Rows of the journal that the file lacks, or has with another content. */
     private final Map<Long, Attributes> edited = new HashMap<>();
+
+    private final List<String> doubtfulPaths = new ArrayList<>();
 
     /**
      * Prepares one comparison.
@@ -48,7 +53,7 @@ public final class TornCheckpoint {
      * Whether the rows differ from the journal's, and only as a crash or a failing disk leaves
      * them.
      *
-     * @param origin of the file; {@code OURS} or {@code EDITED}
+     * @param origin of the file; {@code OURS}, {@code BAD_ROWS} or {@code EDITED}
      * @param lastIndex of the journal
      * @param hasLostLog whether the log is there, but damaged; {@code sqlite3} would have removed
      *     it
@@ -70,6 +75,9 @@ public final class TornCheckpoint {
         if (tree.version() != origin.position().treeVersion()) {
             return false; // the journal does not lead to this file, so it proves nothing
         }
+        if (origin.kind() != DatabaseOrigin.Kind.OURS) { // an edit leaves wrong checksums
+            findDoubtful(tree);
+        }
         boolean isMixed = rows.values().stream().anyMatch(row -> !isCurrent(row, tree));
         if (origin.kind() == DatabaseOrigin.Kind.OURS) {
             // A row and its checksum can both be of another time.
@@ -85,6 +93,36 @@ public final class TornCheckpoint {
             applyNext(lastIndex);
         }
         return isExplained();
+    }
+
+    /**
+     * The files and directories that the database lacks, or has altered without a new version, as
+     * both damage and an edit by hand leave them. Known after {@link #isDamage}.
+     */
+    public List<String> doubtfulPaths() {
+        return doubtfulPaths.stream().sorted().toList();
+    }
+
+    private void findDoubtful(Tree tree) {
+        for (Attributes written : tree.entries()) {
+            Attributes found = rows.get(written.inode());
+            if (found == null
+                    || (found.version() == written.version()
+                            && (!found.equals(written) || hasOtherContent(written, tree)))) {
+                doubtfulPaths.add(tree.pathOf(written.inode()));
+            }
+        }
+    }
+
+    /** A content that cannot be read is no edit, and must not change the verdict. */
+    private boolean hasOtherContent(Attributes row, Tree tree) {
+        try {
+            return !row.isDirectory()
+                    && !Arrays.equals(
+                            tree.contentOnce(row.inode()).toBytes(), file.read(row.inode()));
+        } catch (RuntimeException unreadable) {
+            return false;
+        }
     }
 
     private boolean isExplained() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -42,6 +43,7 @@ final class DatabaseSurvey {
     private final Continuation continuation;
     private DatabaseOrigin found;
     private String obstacle = "";
+    private List<String> doubtfulPaths = List.of();
 
     /** Begins with the result of {@link #readOrigin}. */
     DatabaseSurvey(
@@ -67,6 +69,11 @@ final class DatabaseSurvey {
     /** Why a database that is not damaged cannot be opened, with the remedy; empty if it can. */
     String obstacle() {
         return obstacle;
+    }
+
+    /** See {@link TornCheckpoint#doubtfulPaths}; empty unless a crash has left the database. */
+    List<String> doubtfulPaths() {
+        return doubtfulPaths;
     }
 
     /** The rows of an untouched database are checked when they are read, not in advance. */
@@ -219,6 +226,7 @@ final class DatabaseSurvey {
         long reached = found.position().journalId().map(fingerprint::reachedIndex).orElse(-1L);
         boolean isInDoubt =
                 found.kind() == Kind.EDITED
+                        || found.kind() == Kind.BAD_ROWS
                         || (found.kind() == Kind.OURS
                                 && reached >= 0
                                 && OrphanedWal.mayHaveLostFrames(database));
@@ -236,7 +244,12 @@ final class DatabaseSurvey {
             return survey.readTree(
                     data.base(),
                     Math.min(index, complete),
-                    then -> new TornCheckpoint(reader, then).isDamage(found, last, hasLostLog));
+                    then -> {
+                        TornCheckpoint comparison = new TornCheckpoint(reader, then);
+                        boolean isDamage = comparison.isDamage(found, last, hasLostLog);
+                        doubtfulPaths = comparison.doubtfulPaths();
+                        return isDamage;
+                    });
         } catch (IOException | RuntimeException e) {
             LOG.debug(
                     "{}: cannot check the rows of this database against the journal", database, e);

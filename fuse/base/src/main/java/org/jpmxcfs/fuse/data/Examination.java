@@ -62,6 +62,7 @@ public final class Examination {
     private DatabaseOrigin found;
     private JournalSurvey survey; // null if the journal's directory cannot be read
     private String obstacle;
+    private List<String> doubtfulPaths = List.of();
     private List<Bridge> bridges;
     private DataVerdict verdict;
 
@@ -82,6 +83,11 @@ public final class Examination {
 
     DatabaseOrigin origin() {
         return found;
+    }
+
+    /** The paths in which a damaged database may instead have been edited by hand. */
+    List<String> doubtfulPaths() {
+        return found.kind() == DatabaseOrigin.Kind.BAD_ROWS ? doubtfulPaths : List.of();
     }
 
     JournalSurvey survey() {
@@ -247,6 +253,7 @@ public final class Examination {
                 imposed.isPresent() ? imposed.get() : file.judge(depth, hasFailed);
         found = file.origin();
         obstacle = file.obstacle();
+        doubtfulPaths = file.doubtfulPaths();
         OptionalLong databaseIndex = file.index(database);
         OptionalLong rebuiltIndex = OptionalLong.empty();
         if (database == DatabaseVerdict.USABLE) {

@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class HiddenFiles {
     private static final Logger LOG = LoggerFactory.getLogger(HiddenFiles.class);
-    private static final int NAMED_MAX = 20;
 
     private HiddenFiles() {}
 
@@ -107,15 +106,7 @@ public final class HiddenFiles {
         return "%s (%s)"
                 .formatted(
                         Plural.of(hidden.size(), "file"),
-                        list(hidden.stream().map(SkippedFile::label).sorted().toList()));
-    }
-
-    /** Paths of the tree in one line of a limited length. */
-    static String list(List<String> paths) {
-        String named =
-                String.join(", ", paths.stream().limit(NAMED_MAX).map(Printable::name).toList());
-        int restCount = paths.size() - NAMED_MAX;
-        return restCount > 0 ? "%s and %d more".formatted(named, restCount) : named;
+                        Printable.names(hidden.stream().map(SkippedFile::label).sorted().toList()));
     }
 
     /** The remedy for a database outside a node. */

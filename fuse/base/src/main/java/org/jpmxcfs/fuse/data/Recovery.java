@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.data.Examination.Depth;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
@@ -219,6 +220,10 @@ public final class Recovery {
         DataVerdict found = examination.verdict();
         boolean isRebuilt = found.action() == DataVerdict.Action.REBUILD;
         String served = isRebuilt || !report.findings().isEmpty() ? report.served() : "";
+        String advice =
+                examination.doubtfulPaths().isEmpty()
+                        ? ""
+                        : " If you have deleted or changed these files by hand, that edit was not taken: repeat it in the mount.";
         OptionalLong backupEnd = endOfPossibleBackup();
         repairAtStart(isRebuilt ? "" : " This node serves " + served + ".");
         switch (examination.verdict().action()) {
@@ -231,8 +236,9 @@ public final class Recovery {
                 other.ifPresent(tree ->
                         LossNote.write(data, "the node continued with " + tree, clock.instant()));
                 notices.accept(
-                        "%s. It was rebuilt from the journal, with %s.%s"
-                                .formatted(reasonToRebuild, other.orElse(served), exchange()));
+                        "%s. It was rebuilt from the journal, with %s.%s%s"
+                                .formatted(
+                                        reasonToRebuild, other.orElse(served), advice, exchange()));
             }
             case REJOIN -> rejoin();
             case AWAIT_REPAIR, REFUSE ->
@@ -312,7 +318,11 @@ public final class Recovery {
                 + switch (examination.origin().kind()) {
                     case MISSING -> " was missing";
                     case UNREADABLE -> " cannot be read";
-                    case BAD_ROWS -> " was damaged: some rows differ from what jpmxcfs wrote";
+                    case BAD_ROWS ->
+                            examination.doubtfulPaths().isEmpty()
+                                    ? " was damaged: some rows differ from what jpmxcfs wrote"
+                                    : " was damaged by a crash or the disk, or was edited by hand since the crash: it lacks or has altered "
+                                            + Printable.names(examination.doubtfulPaths());
                     default ->
                             examination.verdict().facts().database() == DatabaseVerdict.DAMAGED
                                     ? " could not be used"

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.files;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -7,6 +8,8 @@ import org.jpmxcfs.log.model.Names;
 
 /** Text from elsewhere, without characters that could change how other text is shown. */
 public final class Printable {
+    private static final int LISTED_MAX = 20;
+
     /**
      * The characters that control a terminal, end a line, or change the direction or the format of
      * the text around them. Ordinary text needs other invisible characters, which are not among
@@ -32,6 +35,14 @@ public final class Printable {
         return Names.toExactText(name)
                 .map(Printable::line)
                 .orElseGet(() -> escaped(NOT_PRINTABLE_ASCII, name));
+    }
+
+    /** Names or paths of the tree in one line of a limited length. */
+    public static String names(List<String> names) {
+        String listed =
+                String.join(", ", names.stream().limit(LISTED_MAX).map(Printable::name).toList());
+        int restCount = names.size() - LISTED_MAX;
+        return restCount > 0 ? "%s and %d more".formatted(listed, restCount) : listed;
     }
 
     /** A path of the tree, as text on one line; the root is a slash. */

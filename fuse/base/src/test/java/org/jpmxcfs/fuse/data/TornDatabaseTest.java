@@ -114,6 +114,40 @@ class TornDatabaseTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM tree WHERE name = 'cluster.fw'",
+                "UPDATE tree SET data = CAST('enable: 0' AS BLOB) WHERE name = 'cluster.fw'",
+                "UPDATE tree SET data = CAST('enable: n' AS BLOB) WHERE name = 'cluster.fw'"
+            })
+    void shouldNameTheFileOfAnEditThatLooksLikeDamage(String edit)
+            throws IOException, SQLException {
+        // given a file that has changed since the last flush
+        killed = temp.resolve("killed");
+        try (StoredNode node = open()) {
+            node.write("user.cfg", "untouched");
+            node.makeDirectory("firewall");
+            node.write("firewall/cluster.fw", "enable: 1");
+            node.materializer.flush();
+            node.write("firewall/cluster.fw", "enable: 2");
+            node.copyTo(killed);
+        }
+
+        // when
+        StoredNode.sql(killed.resolve("config.db"), edit);
+
+        // then
+        try (StoredNode node = StoredNode.open(killed)) {
+            String notice = node.repairs.getFirst();
+            assertEquals("enable: 2", node.read("firewall/cluster.fw"));
+            assertTrue(
+                    notice.contains("was damaged by a crash or the disk, or was edited"), notice);
+            assertTrue(notice.contains("has altered firewall/cluster.fw. "), notice);
+            assertTrue(notice.contains("repeat it in the mount"), notice);
+        }
+    }
+
     private StoredNode open() throws IOException {
         return StoredNode.withoutTimedFlush(Files.createDirectory(temp.resolve("node")));
     }
