@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.chronicle.JournalFiles;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.chronicle.SystemError;
@@ -90,7 +91,7 @@ public record ArchiveFiles(Path journalDirectory) {
             if (freedBytes >= bytes) {
                 DiskSpace.reclaim(base()); // first: without it, readers begin with a tree
                 for (SegmentStat segment : segments.subList(0, count)) {
-                    DiskSpace.reclaim(segment.file());
+                    JournalFiles.reclaim(segment);
                 }
                 for (WholeTree earlier : trees.subList(0, trees.indexOf(first))) {
                     Files.delete(earlier.file());
