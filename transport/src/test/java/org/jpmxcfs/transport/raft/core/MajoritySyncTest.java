@@ -74,6 +74,20 @@ class MajoritySyncTest {
     }
 
     @Test
+    void shouldNotCountAReportOfAnEarlierTermForAnotherEntryOfTheSameIndex() {
+        // given that the leader has synced an entry 3, which the next leader does not have
+        node.takeWithoutSync(FSYNC);
+        node.takeWithoutSync(new Input.Received(LEADER, new SyncReply(1, 3, false)));
+        node.receive(OTHER, append(2, 3));
+
+        // when only this node has synced the new entry
+        node.finishWrites().sync();
+
+        // then
+        assertEquals(0, node.replica.majoritySyncedIndex());
+    }
+
+    @Test
     void shouldAnswerOnlyAfterItHasStoredAndSyncedTheEntry() {
         node.receive(OTHER, new SyncQuery(1, 3, false));
         assertEquals(List.of(), node.sent(OTHER, SyncReply.class));
