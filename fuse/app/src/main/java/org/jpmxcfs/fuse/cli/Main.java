@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cli.commands.HeapLimit;
 import org.jpmxcfs.fuse.cli.hosted.CommandHost;
 import org.jpmxcfs.fuse.cli.options.Converters;
+import org.jpmxcfs.fuse.cli.options.FinalSync;
 import org.jpmxcfs.fuse.cli.options.Keyboard;
 import org.jpmxcfs.fuse.cli.text.ErrorLines;
 import org.jpmxcfs.fuse.cli.text.LineWriter;
@@ -109,6 +110,7 @@ public final class Main implements CommandHost.Program {
                 .setHelpFactory(OrderedHelp::new)
                 .setOut(new LineWriter(out))
                 .setErr(new LineWriter(err))
+                .setExecutionStrategy(new FinalSync())
                 .setParameterExceptionHandler(errors)
                 .setExecutionExceptionHandler(errors);
     }

@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.files;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -10,7 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
@@ -25,9 +23,11 @@ import org.jpmxcfs.log.util.UserException;
 
 /**
  * Files of the tree as any program reaches them, through the mount. Nothing can be changed for a
- * moment after a cluster has lost its leader: these wait for the next one.
+ * moment after a cluster has lost its leader: these wait for the next one. No change is synced.
+ *
+ * @param afterChange runs after each change
  */
-public record MountedFiles(Path mountPoint) implements SharedFiles {
+public record MountedFiles(Path mountPoint, Runnable afterChange) implements SharedFiles {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -37,6 +37,10 @@ public record MountedFiles(Path mountPoint) implements SharedFiles {
     @FunctionalInterface
     private interface Access<T> {
         T make() throws IOException;
+    }
+
+    public MountedFiles(Path mountPoint) {
+        this(mountPoint, () -> {});
     }
 
     @Override
@@ -106,9 +110,6 @@ public record MountedFiles(Path mountPoint) implements SharedFiles {
         Path unfinished = file(path + ".tmp." + ProcessHandle.current().pid());
         try {
             Files.write(unfinished, content);
-            try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
             return Files.move(unfinished, file(path), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(unfinished);
@@ -155,7 +156,9 @@ public record MountedFiles(Path mountPoint) implements SharedFiles {
         boolean wasQuorate = false;
         while (true) {
             try {
-                return access.make();
+                T result = access.make();
+                afterChange.run();
+                return result;
             } catch (AccessDeniedException denied) {
                 boolean isQuorate = isQuorate();
                 if (wasQuorate && isQuorate || System.nanoTime() - end > 0) {

@@ -473,6 +473,10 @@ public record LiveMount(Path point, NodeStatus status) {
      * observer they need pmxcfs.
      */
     public SharedFiles files() throws UserException {
+        return files(FinalSync.filesAt(point));
+    }
+
+    private SharedFiles files(MountedFiles served) throws UserException {
         Optional<String> unusable = status.whyPmxcfsIsUnusable();
         if (unusable.isPresent() && HostedRun.current().isEmpty()) {
             throw new UserException(point + ": " + unusable.get());
@@ -483,12 +487,17 @@ public record LiveMount(Path point, NodeStatus status) {
         }
         return HostedRun.current()
                 .map(HostedRun::files)
-                .orElseGet(() -> isObserved() ? new ObservedMount(point) : new MountedFiles(point));
+                .orElseGet(() -> isObserved() ? new ObservedMount(point) : served);
     }
 
-    /** Removes members of its cluster through this mount. */
+    /**
+     * Removes members of its cluster through this mount. No sync follows: the members sync their
+     * list by themselves, and a node that has removed itself has no quorum.
+     */
     public MemberRemoval memberRemoval() throws UserException {
-        return new MemberRemoval(new MembershipFile(files()), () -> at(point).status().order());
+        return new MemberRemoval(
+                new MembershipFile(files(new MountedFiles(point))),
+                () -> at(point).status().order());
     }
 
     public DataDirectory data() {
