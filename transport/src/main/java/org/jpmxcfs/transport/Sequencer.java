@@ -31,15 +31,19 @@ public interface Sequencer extends AutoCloseable {
      * Waits until everything that this node has acknowledged is on stable storage, for fsync(2).
      * With Raft, that is the storage of a majority.
      *
-     * @return done, or refused with {@code IO_ERROR}; with Raft, also refused as a mutation is
+     * @return done, or refused with {@code IO_ERROR}, or with {@code TIMED_OUT} at the limit; with
+     *     Raft, also refused as a mutation is
      */
-    default Outcome sync() {
+    default Outcome sync(WaitLimit limit) {
         return Outcome.done();
     }
 
-    /** As {@link #sync}, but only for the disk of this node, so that it needs no quorum. */
-    default Outcome syncOwnDisk() {
-        return sync();
+    /**
+     * Makes the changes that a killed process has applied as durable as acknowledged ones. Only an
+     * engine that applies a change before it syncs it has anything to do.
+     */
+    default Outcome makeDurable() {
+        return Outcome.done();
     }
 
     /** Whether this node has quorum now. */

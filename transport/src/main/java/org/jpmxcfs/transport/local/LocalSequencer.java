@@ -23,8 +23,10 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.OwnDiskSync;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.StateMachine;
+import org.jpmxcfs.transport.WaitLimit;
 import org.jpmxcfs.transport.raft.node.ReplicatedState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,6 +91,7 @@ public final class LocalSequencer implements Sequencer {
     private final StateMachine machine;
     private final Durability durability;
     private final UnaryOperator<Mutation> decide;
+    private final OwnDiskSync ownDisk;
 
     private volatile String trouble; // set once: nothing is acknowledged after it
     private volatile Runnable quorumListener = () -> {};
@@ -135,6 +138,7 @@ public final class LocalSequencer implements Sequencer {
         this.machine = machine;
         this.durability = durability;
         this.decide = decide;
+        this.ownDisk = new OwnDiskSync(journal, index -> synced(index, Outcome.done()));
     }
 
     @Override
@@ -310,8 +314,13 @@ public final class LocalSequencer implements Sequencer {
     }
 
     @Override
-    public Outcome sync() {
-        return synced(journal.lastIndex(), Outcome.done());
+    public Outcome sync(WaitLimit limit) {
+        return ownDisk.await(journal.lastIndex(), limit);
+    }
+
+    @Override
+    public Outcome makeDurable() {
+        return durable(journal.lastIndex(), Outcome.done());
     }
 
     @Override

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jpmxcfs.log.InMemoryJournal;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -14,6 +16,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.StateMachine;
+import org.jpmxcfs.transport.WaitLimit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,6 +48,46 @@ class LocalSequencerTest {
         assertEquals(List.of(false), quorums);
         String trouble = sequencer.trouble().orElseThrow();
         assertEquals("entry 2 is in the journal and cannot be applied: test: no", trouble);
+    }
+
+    @Test
+    void shouldLetACallerOfSyncGiveUpWhileTheDiskHangs() {
+        // given
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        InMemoryJournal hanging =
+                new InMemoryJournal() {
+                    @Override
+                    public void sync(long index) throws JournalException {
+                        begun.complete(null);
+                        disk.join();
+                        super.sync(index);
+                    }
+                };
+        LocalSequencer sequencer =
+                new LocalSequencer(hanging, this::apply, Durability.BATCH, request -> request);
+        assertTrue(sequencer.submit(CREATE).isDone());
+
+        // when
+        Outcome first = sequencer.sync(() -> begun.isDone() ? 0 : 100_000);
+        Outcome afterKill = sequencer.makeDurable();
+        disk.complete(null);
+
+        // then
+        assertEquals(Refusal.TIMED_OUT, first.refusal());
+        assertTrue(afterKill.isDone());
+        assertTrue(sequencer.sync(WaitLimit.NONE).isDone());
+        assertEquals(1, hanging.syncedIndex());
+    }
+
+    @Test
+    void shouldSyncWhatAKilledProcessHasAppliedIfEachChangeIsSynced() {
+        assertTrue(sequencer(Durability.BATCH, this::apply).submit(CREATE).isDone());
+        assertEquals(0, journal.syncedIndex());
+
+        assertTrue(sequencer(Durability.ALWAYS, this::apply).makeDurable().isDone());
+
+        assertEquals(1, journal.syncedIndex());
     }
 
     @Test

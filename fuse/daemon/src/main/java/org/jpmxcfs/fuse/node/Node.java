@@ -228,6 +228,7 @@ public final class Node extends NodePart implements Mounted {
     @Override
     public void close() {
         closing.countDown();
+        mount.ifPresent(NodeMount::awaitSyncs); // first, so that all else goes on meanwhile
         isRestart = isRestart || ServiceJobs.isRestarting();
         // Calls that the next daemon would take over need not be ended with an error.
         boolean areCallsKept = isRestart && mount.filter(NodeMount::outlivesKill).isPresent();

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.mount.kernel.KernelMount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.mount.kernel.MissedChanges;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
+import org.jpmxcfs.fuse.mount.ops.WaitingSyncs;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.TreeListeners;
@@ -38,6 +39,7 @@ final class NodeMount implements AutoCloseable {
     private final boolean isLeftBehind; // or waits for this process
     private Optional<MissedChanges> missed = Optional.empty();
     private volatile Mount mount; // null before it is mounted
+    private volatile Optional<WaitingSyncs> syncs = Optional.empty(); // of the mount's clients
     private volatile boolean isEnding; // by this process
     private volatile boolean isHandedOver;
 
@@ -145,6 +147,7 @@ final class NodeMount implements AutoCloseable {
     AutoCloseable mount(TreeOperations operations, NodeEngine engine, NodeStorage storage)
             throws IOException {
         Path point = settings.point();
+        syncs = Optional.of(operations.syncs());
         KernelMounting kernel =
                 new KernelMounting(
                         operations,
@@ -173,11 +176,22 @@ final class NodeMount implements AutoCloseable {
                 mounting.binding());
         return () -> {
             isEnding = true;
-            isHandedOver = handover.end(mount, storage::isWaitingForDisk);
+            isHandedOver =
+                    handover.end(
+                            mount,
+                            () -> storage.isWaitingForDisk() || operations.syncs().isAnyWaiting());
             if (isHandedOver) {
                 storage.handOver();
             }
         };
+    }
+
+    /** Returns when the clients' present calls of fsync have ended, within 20 s. */
+    void awaitSyncs() {
+        if (syncs.filter(WaitingSyncs::isAnyWaiting).isPresent()) {
+            LOG.info("the stop waits for calls of fsync, for 20 s at most");
+            syncs.get().awaitPresentOnes();
+        }
     }
 
     /** The files that show Proxmox's clients whether the mount answers or is about to stop. */

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.mount.ops.WaitingSyncs;
 import org.jpmxcfs.fuse.mount.ops.WaitingWrites;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.StallWatch;
@@ -39,9 +40,11 @@ import org.slf4j.LoggerFactory;
 public final class RequestThreads {
     private static final Logger LOG = LoggerFactory.getLogger(RequestThreads.class);
 
-    /** How many requests can wait at once: all changes that are allowed to, and others. */
+    /**
+     * How many requests can wait at once: all changes and syncs that are allowed to, and others.
+     */
     private static final int COUNT_MAX =
-            RaftSettings.REQUEST_COUNT_MAX + WaitingWrites.COUNT_MAX + 256;
+            RaftSettings.REQUEST_COUNT_MAX + WaitingWrites.COUNT_MAX + WaitingSyncs.COUNT_MAX + 256;
 
     /** How many spare threads are kept for ever; a burst of requests leaves more behind. */
     private static final int SPARE_MAX = 4;

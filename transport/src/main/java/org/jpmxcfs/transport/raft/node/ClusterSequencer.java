@@ -11,7 +11,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.Journal;
@@ -21,7 +20,9 @@ import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.transport.OwnDiskSync;
 import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.WaitLimit;
 import org.jpmxcfs.transport.raft.core.Input;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.jpmxcfs.transport.raft.wire.Message;
@@ -50,9 +51,6 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     /** Longest wait of a caller once the node stops. A mount waits 5 s for its last answers. */
     private static final long STOPPING_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** Longest wait for the disks of a majority. During backups, one sync can take 30 s. */
-    private static final long SYNC_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
-
     private static final long TRANSFER_SECONDS_MAX = 2;
     private static final String STALLED =
             "the thread that replicates the cluster's changes is not making progress: the machine is short of processor time (see 'uptime'), or the disk of the data directory hangs (see 'dmesg')";
@@ -66,6 +64,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     private final NodeEnvironment environment;
     private final QuorumWatch quorum;
     private final ReplicaLoop loop;
+    private final OwnDiskSync ownDisk;
     private final Semaphore callers = new Semaphore(RaftSettings.REQUEST_COUNT_MAX);
 
     private volatile Runnable quorumListener = () -> {};
@@ -96,6 +95,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         this.config = config;
         this.journal = journal;
         this.environment = environment;
+        this.ownDisk = new OwnDiskSync(journal, this::syncOwnDisk);
         this.quorum = new QuorumWatch(environment.nanoClock(), () -> quorumListener.run());
         this.loop =
                 new ReplicaLoop(
@@ -224,16 +224,11 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     }
 
     Outcome submit(PendingCalls.Call call) {
-        return asCaller(() -> loop.submit(call, () -> reasonToGiveUp(call)));
-    }
-
-    /** Lets this thread wait for the cluster, unless too many others do. */
-    private Outcome asCaller(Supplier<Outcome> wait) {
         if (!callers.tryAcquire()) {
             return Outcome.refused(Refusal.BUSY);
         }
         try {
-            return wait.get();
+            return loop.submit(call, () -> reasonToGiveUp(call));
         } finally {
             callers.release();
         }
@@ -250,40 +245,30 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     /**
      * Waits until a majority of the voters has synced the applied entries, so that any majority
      * that continues after a power failure has them. It is refused as a mutation is, and times out
-     * when the quorum ends, or after five minutes.
+     * when the quorum ends, or at the limit.
      *
      * <p>Beside a member that cannot report its syncs, only this node's own disk is certain.
      */
     @Override
-    public Outcome sync() {
+    public Outcome sync(WaitLimit limit) {
         Optional<Refusal> refusal = refusal();
         if (refusal.isPresent()) {
             return Outcome.refused(refusal.get());
         }
-        Outcome outcome = asCaller(this::awaitMajoritySync);
-        return outcome.isDone() && loop.hasMemberWithoutSyncReports() ? syncOwnDisk() : outcome;
-    }
-
-    /** The replica ends the wait with its quorum, but its thread may hang. */
-    private Outcome awaitMajoritySync() {
+        long index = loop.appliedIndex();
         CompletableFuture<Outcome> result = new CompletableFuture<>();
-        long startNanos = environment.nanoClock().getAsLong();
-        boolean isWaiting = loop.execute(() -> loop.awaitSynced(result));
-        while (isWaiting && !isDoneWithin(result, 1)) {
-            long waitedNanos = environment.nanoClock().getAsLong() - startNanos;
-            long limitNanos = quorum.isQuorate() ? SYNC_NANOS_MAX : config.submitNanos();
-            isWaiting =
-                    waitedNanos < (isStopping ? STOPPING_NANOS : limitNanos)
-                            && !Thread.currentThread().isInterrupted();
+        if (!loop.execute(() -> loop.awaitSynced(result))) {
+            return Outcome.refused(Refusal.TIMED_OUT);
         }
-        result.complete(Outcome.refused(Refusal.TIMED_OUT));
-        return result.join();
+        Outcome outcome = limit.await(result);
+        return outcome.isDone() && loop.hasMemberWithoutSyncReports()
+                ? ownDisk.await(index, limit)
+                : outcome;
     }
 
-    @Override
-    public Outcome syncOwnDisk() {
+    private Outcome syncOwnDisk(long index) {
         try {
-            journal.sync(loop.appliedIndex());
+            journal.sync(index);
             return Outcome.done();
         } catch (JournalException e) {
             return Outcome.refused(Refusal.IO_ERROR);

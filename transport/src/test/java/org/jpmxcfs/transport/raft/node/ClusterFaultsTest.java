@@ -27,6 +27,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.WaitLimit;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -448,7 +449,7 @@ class ClusterFaultsTest {
             cluster.awaitQuorum();
             await("it is trusted again", () -> !forgetful.status().doubtful());
             assertTrue(forgetful.submit("b").isDone());
-            assertTrue(forgetful.sequencer().sync().isDone());
+            assertTrue(forgetful.sequencer().sync(WaitLimit.NONE).isDone());
             cluster.awaitAgreement(List.of("before", "a", "b"));
         }
     }

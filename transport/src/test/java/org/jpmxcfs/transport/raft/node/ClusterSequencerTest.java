@@ -25,6 +25,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer.ChangeWatch;
+import org.jpmxcfs.transport.WaitLimit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +60,7 @@ class ClusterSequencerTest {
             TestNode node = cluster.leader();
 
             assertTrue(node.submit("a").isDone());
-            assertTrue(node.sequencer().sync().isDone());
+            assertTrue(node.sequencer().sync(WaitLimit.NONE).isDone());
 
             assertEquals(List.of("a"), node.state().names());
             assertTrue(node.sequencer().isWaiting());

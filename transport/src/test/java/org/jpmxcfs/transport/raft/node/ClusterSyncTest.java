@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.WaitLimit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +30,7 @@ class ClusterSyncTest {
                 assertTrue(writer.submit("of" + writer.id()).isDone());
                 long index = writer.state().appliedIndex();
 
-                assertTrue(writer.sequencer().sync().isDone());
+                assertTrue(writer.sequencer().sync(WaitLimit.NONE).isDone());
 
                 long syncedCount =
                         cluster.nodes().stream()
@@ -60,6 +61,24 @@ class ClusterSyncTest {
     }
 
     @Test
+    void shouldTimeOutAtTheCallersLimitAndSucceedOnceASecondDiskHasSynced() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 3)) {
+            TestNode writer = cluster.follower();
+            List<CompletableFuture<Void>> disks = hangOtherDisks(cluster, writer);
+            try {
+                assertTrue(writer.submit("file").isDone());
+                long index = writer.state().appliedIndex();
+                WaitLimit afterOwnDisk = () -> writer.journal().syncedIndex() < index ? 100_000 : 0;
+
+                assertEquals(Refusal.TIMED_OUT, writer.sequencer().sync(afterOwnDisk).refusal());
+            } finally {
+                disks.forEach(disk -> disk.complete(null));
+            }
+            assertTrue(writer.sequencer().sync(WaitLimit.NONE).isDone());
+        }
+    }
+
+    @Test
     @Tag("slow")
     void shouldTimeOutWhenTheQuorumEndsAndThenBeRefused() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
@@ -72,8 +91,7 @@ class ClusterSyncTest {
                 cluster.clock().hurryUntil("quorum is lost", () -> !writer.sequencer().isQuorate());
 
                 assertEquals(Refusal.TIMED_OUT, fsync.get().refusal());
-                assertEquals(Refusal.NO_QUORUM, writer.sequencer().sync().refusal());
-                assertTrue(writer.sequencer().syncOwnDisk().isDone());
+                assertEquals(Refusal.NO_QUORUM, writer.sequencer().sync(WaitLimit.NONE).refusal());
             } finally {
                 disks.forEach(disk -> disk.complete(null));
             }
@@ -91,7 +109,8 @@ class ClusterSyncTest {
     private static CompletableFuture<Outcome> writeAndSyncOwnDisk(TestNode writer) {
         assertTrue(writer.submit("file").isDone());
         long index = writer.state().appliedIndex();
-        CompletableFuture<Outcome> fsync = CompletableFuture.supplyAsync(writer.sequencer()::sync);
+        CompletableFuture<Outcome> fsync =
+                CompletableFuture.supplyAsync(() -> writer.sequencer().sync(WaitLimit.NONE));
         await("its own sync", () -> writer.journal().syncedIndex() >= index);
         return fsync;
     }

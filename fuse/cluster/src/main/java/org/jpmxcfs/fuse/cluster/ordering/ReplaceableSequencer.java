@@ -13,6 +13,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.WaitLimit;
 
 /**
  * The sequencer of a node for as long as it runs: passes changes to the engine in use, and holds
@@ -106,13 +107,16 @@ public final class ReplaceableSequencer implements Sequencer {
     }
 
     private Outcome order(Mutation mutation, Author by) {
-        return callEngine(engine -> engine.submit(mutation, by));
+        return callEngine(engine -> engine.submit(mutation, by), WaitLimit.NONE);
     }
 
     /** Repeats the call on the next engine if the engine has ended meanwhile. */
-    private Outcome callEngine(Function<Sequencer, Outcome> call) {
+    private Outcome callEngine(Function<Sequencer, Outcome> call, WaitLimit limit) {
         while (true) {
             while (holds()) {
+                if (limit.isReached()) {
+                    return Outcome.refused(Refusal.TIMED_OUT);
+                }
                 LockSupport.parkNanos(this, LOOK_NANOS);
             }
             Sequencer used = current;
@@ -130,13 +134,13 @@ public final class ReplaceableSequencer implements Sequencer {
     }
 
     @Override
-    public Outcome sync() {
-        return callEngine(Sequencer::sync);
+    public Outcome sync(WaitLimit limit) {
+        return callEngine(engine -> engine.sync(limit), limit);
     }
 
     @Override
-    public Outcome syncOwnDisk() {
-        return current.syncOwnDisk();
+    public Outcome makeDurable() {
+        return current.makeDurable();
     }
 
     @Override

@@ -55,6 +55,7 @@ final class DirectoryRequests {
     }
 
     int open(RequestContext context) {
+        operations.syncs().answered(context.caller());
         KnownNode node = cache.known.get(context.request.node());
         if (node == null) {
             return -Errnos.ESTALE;

@@ -196,7 +196,12 @@ final class FileRequests {
         if (context.request.isRepeated() && ComputedInodes.includes(file.node.inode)) {
             return -Errnos.EIO; // a command to the daemon, which may have been carried out
         }
-        return operations.admit(context.request.size(), () -> write(context, file));
+        return operations.admit(
+                context.caller(),
+                file.node.at(),
+                context.request.descriptorFlags(),
+                context.request.size(),
+                () -> write(context, file));
     }
 
     private int write(RequestContext context, OpenFile file) {

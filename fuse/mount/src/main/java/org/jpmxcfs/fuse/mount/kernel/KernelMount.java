@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import org.jpmxcfs.fuse.mount.ops.Errnos;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.util.BoundedCache;
 import org.jpmxcfs.materializer.tree.TreeListener;
 import org.jpmxcfs.transport.Sequencer;
 import org.slf4j.Logger;
@@ -38,6 +40,8 @@ public final class KernelMount implements Mount {
 
     private static final long DECISION_SECONDS_MAX = 5; // an election and a change fit in
 
+    private static final int SIGNALS_BYTES_MAX = 512 << 10; // more requests than can wait
+
     private final KernelMounting settings;
     private final TreeOperations operations;
     private final ChangeScope changes;
@@ -50,6 +54,10 @@ public final class KernelMount implements Mount {
     private final NodeRequests nodes;
     private final FileRequests files;
     private final DirectoryRequests directories;
+
+    // The newest requests whose clients have received a signal. The notice can overtake its
+    // request on another thread, or come after the answer.
+    private final BoundedCache<Long, Boolean> signalled = new BoundedCache<>(SIGNALS_BYTES_MAX);
 
     // Of the changes that a killed process has left unanswered.
     private CompletableFuture<Void> decision = CompletableFuture.completedFuture(null);
@@ -343,13 +351,26 @@ public final class KernelMount implements Mount {
             case READ -> files.read(context);
             case WRITE -> files.write(context);
             case RELEASE -> files.release(context);
-            case FSYNC, FSYNCDIR, SYNCFS -> operations.sync();
+            case FSYNC, SYNCFS -> operations.syncs().ofFile(context.caller(), signal(context));
+            case FSYNCDIR -> operations.syncs().ofDirectory(context.caller(), signal(context));
             case OPENDIR -> directories.open(context);
             case READDIR, READDIRPLUS -> directories.read(context);
             case RELEASEDIR -> directories.release(context);
-            case INTERRUPT, DESTROY -> RequestContext.NO_ANSWER;
+            case INTERRUPT -> noteSignal(context.request);
+            case DESTROY -> RequestContext.NO_ANSWER;
             case INIT, FLUSH -> -Errnos.ENOSYS;
         };
+    }
+
+    private int noteSignal(FuseRequest request) {
+        signalled.put(request.interrupted(), true, 0);
+        return RequestContext.NO_ANSWER;
+    }
+
+    /** Tells whether the client of a request has received a signal. */
+    private BooleanSupplier signal(RequestContext context) {
+        long unique = context.request.unique();
+        return () -> signalled.get(unique) != null;
     }
 
     private void awaitCurrent(FuseRequest request) {

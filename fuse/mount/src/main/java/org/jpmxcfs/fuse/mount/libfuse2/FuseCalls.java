@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.mount.ops.FileModes;
 import org.jpmxcfs.fuse.mount.ops.FileStatus;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.fuse.mount.ops.TreeUsage;
+import org.jpmxcfs.fuse.mount.ops.WaitingSyncs;
 import org.jpmxcfs.log.model.Location;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,7 @@ final class FuseCalls {
         this.libfuse = libfuse;
         this.operations = operations;
         this.ownerGid = ownerGid;
+        WaitingSyncs syncs = operations.syncs();
         FuseOperations in = new FuseOperations(RUNTIME);
         table = Memory.allocateDirect(RUNTIME, Struct.size(in), true);
         set(in.getattr, (path, stat, b, c, d) -> getattr(at(path), stat));
@@ -99,8 +101,9 @@ final class FuseCalls {
         set(in.read, this::read);
         set(in.write, this::write);
         set(in.release, (path, file, b, c, d) -> release(file));
-        set(in.fsync, (path, a, b, c, d) -> operations.sync());
-        set(in.fsyncdir, (path, a, b, c, d) -> operations.sync());
+        set(in.fsync, (path, a, b, c, d) -> syncs.ofFile(caller(), this::isSignalled));
+        set(in.fsyncdir, (path, a, b, c, d) -> syncs.ofDirectory(caller(), this::isSignalled));
+        set(in.opendir, (path, a, b, c, d) -> opendir());
         set(in.readdir, (path, buffer, fill, c, d) -> readdir(at(path), buffer, fill));
         set(in.statfs, (path, statfs, b, c, d) -> statfs(statfs));
     }
@@ -208,17 +211,27 @@ final class FuseCalls {
 
     private int write(long path, long buffer, long size, long offset, long file) {
         int flags = MEMORY.getInt(file + FILE_FLAGS);
+        Caller caller = caller();
+        Location at = at(path);
         return operations.admit(
+                caller,
+                at,
+                flags,
                 size,
                 () -> {
                     byte[] data = new byte[(int) size];
                     MEMORY.getByteArray(buffer, data, 0, data.length);
-                    return operations.write(caller(), at(path), offset, data, flags);
+                    return operations.write(caller, at, offset, data, flags);
                 });
     }
 
     private int release(long file) {
         operations.release(MEMORY.getLong(file + FILE_HANDLE));
+        return 0;
+    }
+
+    private int opendir() {
+        operations.syncs().answered(caller());
         return 0;
     }
 
@@ -255,6 +268,10 @@ final class FuseCalls {
         answer.f_favail.set(usage.entriesFree());
         answer.f_namemax.set(TreeUsage.NAME_BYTES_MAX);
         return 0;
+    }
+
+    private boolean isSignalled() {
+        return libfuse.fuse_interrupted() != 0;
     }
 
     private Caller caller() {

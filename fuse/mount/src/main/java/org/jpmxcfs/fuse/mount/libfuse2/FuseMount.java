@@ -10,6 +10,7 @@ import org.jpmxcfs.fuse.machine.MountPoints.OwnMount;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.Mount;
 import org.jpmxcfs.fuse.mount.RequestThreads;
+import org.jpmxcfs.fuse.mount.ops.Errnos;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.log.util.UserException;
 
@@ -33,7 +34,6 @@ public final class FuseMount implements Mount {
      */
     private static final String SHARED_OPTIONS = "entry_timeout=0,attr_timeout=0.1," + OPTIONS;
 
-    private static final int EINTR = 4;
     private static final int EAGAIN = 11;
     private static final int GONE = -1;
     private static final int STACK_BYTES = 1 << 20;
@@ -163,7 +163,7 @@ public final class FuseMount implements Mount {
             if (received > 0) {
                 return received;
             }
-            return received == -EINTR || received == -EAGAIN ? 0 : GONE;
+            return received == -Errnos.EINTR || received == -EAGAIN ? 0 : GONE;
         }
 
         @Override

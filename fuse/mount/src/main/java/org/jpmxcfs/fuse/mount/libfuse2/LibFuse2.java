@@ -49,6 +49,9 @@ public interface LibFuse2 {
     /** Address of the {@code struct fuse_context} of the request that this thread handles. */
     long fuse_get_context();
 
+    /** Whether the client of the request that this thread handles has received a signal. */
+    int fuse_interrupted();
+
     /** Whether the session has ended. */
     int fuse_session_exited(Pointer session);
 

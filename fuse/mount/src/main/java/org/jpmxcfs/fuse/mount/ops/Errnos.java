@@ -7,6 +7,7 @@ import org.jpmxcfs.log.model.Refusal;
 public final class Errnos {
     public static final int EPERM = 1;
     public static final int ENOENT = 2;
+    public static final int EINTR = 4;
     public static final int EIO = 5;
     public static final int EBADF = 9;
     public static final int EACCES = 13;

@@ -66,6 +66,7 @@ public class TreeOperations {
     private final ChmodPolicy chmodPolicy;
     private final long appendNanosMax;
     private final WaitingWrites waitingWrites = new WaitingWrites(WaitingWrites.WAIT_MAX);
+    private final WaitingSyncs syncs;
     private volatile Runnable beforeWait = () -> {};
     private volatile Runnable beforeAppend = () -> {};
 
@@ -108,6 +109,7 @@ public class TreeOperations {
         this.appendNanosMax = appendNanosMax;
         this.trees = trees;
         this.sequencer = sequencer;
+        this.syncs = new WaitingSyncs(sequencer, () -> beforeWait.run(), System::nanoTime);
         this.authors = authors;
         this.virtualFiles = virtualFiles;
         links = NodeLinks.of(nodeName);
@@ -229,6 +231,7 @@ public class TreeOperations {
      * because the mode does not stop root.
      */
     public long open(Caller caller, Location at, int flags) {
+        syncs.answered(caller);
         VirtualFile file = virtualFile(at);
         if (file != null) {
             beforeContent(file);
@@ -275,8 +278,17 @@ public class TreeOperations {
     /**
      * Runs {@code write} once the engine has room for so many bytes. A binding copies the data of a
      * request to the heap only there.
+     *
+     * @param flags of the descriptor; with O_SYNC or O_DSYNC, the bytes are on stable storage on
+     *     return. Other writes get the room meanwhile
      */
-    public int admit(long bytes, IntSupplier write) {
+    public int admit(Caller caller, Location at, int flags, long bytes, IntSupplier write) {
+        return (flags & O_DSYNC) == 0 || virtualFile(at) != null
+                ? admit(bytes, write)
+                : syncs.afterWrite(caller, () -> admit(bytes, write));
+    }
+
+    private int admit(long bytes, IntSupplier write) {
         return waitingWrites.run((int) Math.min(bytes, Limits.FILE_BYTES_MAX), beforeWait, write);
     }
 
@@ -286,10 +298,10 @@ public class TreeOperations {
     }
 
     /**
-     * Writes into a file.
+     * Writes into a file, within {@link #admit(Caller, Location, int, long, IntSupplier)}.
      *
-     * @param flags of the descriptor; with O_SYNC or O_DSYNC, the bytes are on stable storage on
-     *     return. With O_APPEND the offset is ignored: the kernel may not know the end yet
+     * @param flags of the descriptor; with O_APPEND the offset is ignored: the kernel may not know
+     *     the end yet
      */
     public int write(Caller caller, Location at, long offset, byte[] data, int flags) {
         VirtualFile file = virtualFile(at);
@@ -298,15 +310,9 @@ public class TreeOperations {
             beforeWait.run(); // a command to the daemon may wait for the disk or for other nodes
             return writeVirtual(file, data, by);
         }
-        int written =
-                (flags & O_APPEND) == 0
-                        ? writeAt(caller, at, offset, data)
-                        : submit(caller, at, new Mutation.Write(at, Mutation.Write.AT_END, data));
-        if (written < 0 || (flags & O_DSYNC) == 0) {
-            return written;
-        }
-        int synced = sync();
-        return synced < 0 ? synced : written;
+        return (flags & O_APPEND) == 0
+                ? writeAt(caller, at, offset, data)
+                : submit(caller, at, new Mutation.Write(at, Mutation.Write.AT_END, data));
     }
 
     private int writeAt(Caller caller, Location at, long offset, byte[] data) {
@@ -427,10 +433,8 @@ public class TreeOperations {
         return chmodPolicy == ChmodPolicy.IGNORE ? 0 : -Errnos.EPERM;
     }
 
-    /** Waits until every confirmed change is on stable storage. */
-    public int sync() {
-        beforeWait.run();
-        return Errnos.result(sequencer.sync());
+    public WaitingSyncs syncs() {
+        return syncs;
     }
 
     public TreeUsage usage() {
@@ -509,7 +513,7 @@ public class TreeOperations {
      */
     private int confirm(Mutation made) {
         beforeWait.run();
-        int synced = Errnos.result(sequencer.syncOwnDisk());
+        int synced = Errnos.result(sequencer.makeDurable());
         return synced == 0 && made instanceof Mutation.Write write ? write.data().length : synced;
     }
 
@@ -553,6 +557,7 @@ public class TreeOperations {
         String ofWorker = author.isApiWorker() ? trees.get().pathOf(at) : null;
         long afterIndex = trees.get().appliedIndex();
         Outcome outcome = sequencer.submit(mutation, author);
+        syncs.answered(caller);
         if (ofWorker != null && outcome.isDone()) {
             authors.workerChanged(author, mutation, ofWorker, afterIndex);
         }

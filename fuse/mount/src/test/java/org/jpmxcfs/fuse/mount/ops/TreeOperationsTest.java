@@ -33,6 +33,7 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.WaitLimit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ class TreeOperationsTest {
         final Queue<UnaryOperator<Mutation>> decisions = new ArrayDeque<>(); // one for each request
         int submitted;
         int synced;
+        int madeDurable;
 
         @Override
         public Outcome submit(Mutation mutation, Author by) {
@@ -87,8 +89,14 @@ class TreeOperationsTest {
         }
 
         @Override
-        public Outcome sync() {
+        public Outcome sync(WaitLimit limit) {
             synced++;
+            return Outcome.done();
+        }
+
+        @Override
+        public Outcome makeDurable() {
+            madeDurable++;
             return Outcome.done();
         }
 
@@ -111,9 +119,9 @@ class TreeOperationsTest {
     @Test
     void shouldSyncBeforeTheAnswerWhenAFileWasOpenedForThat() {
         // when
-        operations.write(CALLER, FILE, 0, new byte[1], 0);
+        operations.admit(CALLER, FILE, 0, 1, () -> 1);
         int before = order.synced;
-        operations.write(CALLER, FILE, 0, new byte[1], 010000); // O_DSYNC
+        operations.admit(CALLER, FILE, 010000, 1, () -> 1); // O_DSYNC
 
         // then
         assertEquals(0, before);
@@ -224,7 +232,8 @@ class TreeOperationsTest {
         assertEquals(2, operations.write(again, FILE, 0, new byte[2], TreeOperations.O_APPEND));
 
         assertEquals(0, order.submitted);
-        assertEquals(2, order.synced);
+        assertEquals(2, order.madeDurable);
+        assertEquals(0, order.synced);
     }
 
     @Test
@@ -254,7 +263,15 @@ class TreeOperationsTest {
                 new Call("mkdir", o -> o.makeDirectory(CALLER, fresh)),
                 new Call("write", o -> o.write(CALLER, FILE, 0, new byte[1], 0)),
                 new Call("append", o -> o.write(CALLER, FILE, 5, new byte[1], 0)),
-                new Call("write synced", o -> o.write(CALLER, FILE, 0, new byte[1], 010000)),
+                new Call(
+                        "write synced",
+                        o ->
+                                o.admit(
+                                        CALLER,
+                                        FILE,
+                                        010000,
+                                        1,
+                                        () -> o.write(CALLER, FILE, 0, new byte[1], 010000))),
                 new Call("truncate", o -> o.truncate(CALLER, FILE, 0)),
                 new Call("unlink", o -> o.remove(CALLER, FILE)),
                 new Call("rmdir", o -> o.remove(CALLER, Location.of("dir/empty"))),
@@ -307,7 +324,7 @@ class TreeOperationsTest {
         assertEquals("nodes/node1", operations.linkTarget(Location.of("local")));
         assertTrue(operations.open(CALLER, Location.of(".rrd"), READ_ONLY) > 0);
         assertTrue(operations.usage().blocksFree() < operations.usage().blocks());
-        assertEquals(0, operations.sync());
+        assertEquals(0, operations.syncs().ofFile(CALLER, () -> false));
     }
 
     @Test

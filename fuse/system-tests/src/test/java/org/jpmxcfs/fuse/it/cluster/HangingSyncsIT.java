@@ -14,17 +14,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.LoopDisk;
-import org.jpmxcfs.fuse.testing.Checkout;
-import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.log.LongTest;
 import org.jpmxcfs.log.LongTest.Subject;
-import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Test;
 
 /** Between two daemons of one boot, no call waits for a sync. Here such a sync would never end. */
 class HangingSyncsIT {
-    private static final Path SOURCE =
-            Checkout.FUSE.resolve("system-tests/src/test/resources/hanging-syncs.c");
     private static final long DISK_BYTES = 320L << 20;
     private static final FileTime NEVER = FileTime.fromMillis(0);
 
@@ -100,7 +95,7 @@ class HangingSyncsIT {
         Files.createFile(restartJob(daemon));
         assertEquals(0, daemon.terminate());
 
-        daemon.setEnvironment("HANGING_SYNCS_FILE", Files.createFile(hanging(daemon)).toString());
+        HangingSyncs.whileExists(Files.createFile(hanging(daemon)), daemon);
         start.run();
         Files.writeString(daemon.mount("second"), "before the kill");
         daemon.kill();
@@ -112,25 +107,11 @@ class HangingSyncsIT {
     }
 
     private static void prepare(Daemon daemon) {
-        Prerequisites.requireProgram("cc", "gcc");
-        String library = daemon.beside("hanging-syncs.so").toString();
-        CommandRun.of(
-                        "cc",
-                        "-Wall",
-                        "-Werror",
-                        "-shared",
-                        "-fPIC",
-                        "-o",
-                        library,
-                        SOURCE.toString())
-                .requireSuccess();
+        HangingSyncs.prepare(daemon);
         daemon.asService();
-        daemon.setEnvironment("LD_PRELOAD", library);
         // The first daemon may sync until it has written this file, at the handover.
-        daemon.setEnvironment("HANGING_SYNCS_FILE", daemon.beside("run/jpmxcfs/mount").toString());
+        HangingSyncs.whileExists(daemon.beside("run/jpmxcfs/mount"), daemon);
         daemon.setEnvironment("RESTART_JOB_FILE", restartJob(daemon).toString());
-        // The library cannot intercept the sync of a mapped segment.
-        daemon.with("--write-method=plain");
         daemon.setEnvironment("JPMXCFS_JAVA_OPTS", Cluster.SMALL);
     }
 

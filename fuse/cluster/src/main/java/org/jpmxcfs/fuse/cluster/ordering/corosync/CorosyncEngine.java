@@ -20,7 +20,9 @@ import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.materializer.views.Bookkeeping;
 import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.OwnDiskSync;
 import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.WaitLimit;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.cpg.ClusterMap;
@@ -52,6 +54,7 @@ final class CorosyncEngine implements Sequencer {
     private final GroupState tree;
     private final Journal journal;
     private final Durability durability;
+    private final OwnDiskSync ownDisk;
     final FileGroupStatus groupStatus = new FileGroupStatus();
     private final ExecutorService digests =
             Executors.newSingleThreadExecutor(DaemonThreads.factory("corosync-digest"));
@@ -95,6 +98,7 @@ final class CorosyncEngine implements Sequencer {
                         pauseNanosMax);
         this.journal = journal;
         this.durability = durability;
+        this.ownDisk = new OwnDiskSync(journal, index -> synced(index, Outcome.done()));
     }
 
     /** Begins to connect; returns at once. */
@@ -126,17 +130,19 @@ final class CorosyncEngine implements Sequencer {
         if (outcome.count() > 0 && !(mutation instanceof Mutation.Write)) {
             outcome = Outcome.done(); // a file grows by a write of zeros, which has no author
         }
-        return durability == Durability.ALWAYS && outcome.isDone() ? synced(outcome) : outcome;
+        return durability == Durability.ALWAYS && outcome.isDone()
+                ? synced(journal.lastIndex(), outcome)
+                : outcome;
     }
 
     @Override
-    public Outcome sync() {
-        return synced(Outcome.done());
+    public Outcome sync(WaitLimit limit) {
+        return ownDisk.await(journal.lastIndex(), limit);
     }
 
-    private Outcome synced(Outcome outcome) {
+    private Outcome synced(long index, Outcome outcome) {
         try {
-            journal.sync(journal.lastIndex());
+            journal.sync(index);
             return outcome;
         } catch (JournalException e) {
             return Outcome.refused(Refusal.IO_ERROR);

@@ -230,6 +230,11 @@ public final class FuseRequest {
         return bytes.getInt(ARGUMENT + 8);
     }
 
+    /** INTERRUPT: the number of the request whose client has received a signal. */
+    public long interrupted() {
+        return bytes.getLong(ARGUMENT);
+    }
+
     /** FORGET: the number of lookups to remove. */
     public long forgotten() {
         return bytes.getLong(ARGUMENT);

@@ -28,7 +28,7 @@ public enum Opcode {
     RELEASEDIR(29, 24, 0),
     FSYNCDIR(30, 16, 0),
     CREATE(35, 16, 1),
-    INTERRUPT(36, 8, 0), // a client no longer waits for a request
+    INTERRUPT(36, 8, 0), // the client of a request has received a signal
     DESTROY(38, 0, 0), // the mount is gone
     BATCH_FORGET(42, 8, 0),
     READDIRPLUS(44, 40, 0), // with the attributes of the entries
