@@ -14,6 +14,7 @@ import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
+import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
@@ -99,6 +100,10 @@ record JournalBase(Path file, long index) {
             Materializer materializer,
             InstantSource clock)
             throws IOException {
+        Optional<BaseDraft> draft = BaseDraft.recover(data, journal);
+        if (draft.isPresent()) {
+            return store(draft.get(), data);
+        }
         String trouble = trouble(data.base(), journal);
         if (trouble.isEmpty()) {
             return Optional.empty();
@@ -145,6 +150,20 @@ record JournalBase(Path file, long index) {
                                 materializer.flushedIndex(),
                                 kept.map(old -> " The old file is backed up as " + old + ".")
                                         .orElse("")));
+    }
+
+    /** If the disk still cannot take the draft, retention stores it later. */
+    private static Optional<String> store(BaseDraft draft, DataDirectory data) {
+        try {
+            Backups.copyWhole(draft.file(), data.base());
+            draft.delete();
+            return Optional.empty();
+        } catch (StoreException e) {
+            LOG.debug("cannot store {}", draft.file(), e);
+            return Optional.of(
+                    "%s, the tree that the journal begins with, cannot be written, and waits in %s. Free some disk space before the next reboot, or the history that is not archived is lost."
+                            .formatted(data.base(), draft.directory()));
+        }
     }
 
     private static String trouble(Path base, ChronicleJournal journal) throws StoreException {

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.archive.StoppedException;
+import org.jpmxcfs.fuse.data.BaseDraft;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FailureText;
-import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.Bridge;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
@@ -29,12 +29,11 @@ import org.slf4j.LoggerFactory;
  * journal's history before it is lost. One thread.
  *
  * <p>A full disk has no space for the next base until the entries are deleted. That base is then a
- * <em>draft</em> in memory, and the old one is deleted first. A crash before the draft is stored
- * costs the journal's history, but no state: the database holds that.
+ * {@link BaseDraft} in memory, and the old one is deleted first. A reboot before the draft is
+ * stored costs the journal's history, but no state: the database holds that.
  */
 final class BaseKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
-    private static final Path MEMORY = Path.of("/dev/shm");
 
     /** A place at which the journal may be cut: its deletion up to an entry frees so much. */
     record Cut(long lastIndex, long freedBytes) {}
@@ -44,7 +43,7 @@ final class BaseKeeper {
     private final ChronicleJournal journal;
     private final Materializer materializer;
     private boolean isGivenUp; // on a full disk, also by an earlier run
-    private volatile Path draft; // null without one
+    private volatile BaseDraft draft; // null without one
     private boolean isDraftCovered; // the deletion of the entries frees its space, too
 
     BaseKeeper(DataDirectory data, ChronicleJournal journal, Materializer materializer) {
@@ -53,6 +52,7 @@ final class BaseKeeper {
         this.journal = journal;
         this.materializer = materializer;
         this.isGivenUp = Files.notExists(base);
+        this.draft = BaseDraft.recover(data, journal).orElse(null);
     }
 
     /**
@@ -129,6 +129,11 @@ final class BaseKeeper {
         }
     }
 
+    /** Whether the journal has no stored base, so that it cannot be replayed. */
+    boolean isGivenUp() {
+        return isGivenUp;
+    }
+
     /** Writes the database; false if the disk has no space for that. */
     boolean tryToFlush() throws IOException {
         return tryToWrite(materializer::flush);
@@ -151,6 +156,7 @@ final class BaseKeeper {
      * the growth of the base; otherwise to the last cut. Call {@link #storeDraft} when the entries
      * are deleted.
      *
+     * @param bytes that a write needs; with 0, the base is kept unless a draft can replace it
      * @return the last entry that may be deleted
      */
     long advanceInMemory(List<Cut> cuts, long bytes) throws IOException {
@@ -176,6 +182,9 @@ final class BaseKeeper {
             if (hasBaseAt(index)) {
                 return index;
             }
+            if (bytes == 0 && draft == null && !isGivenUp) {
+                return 0;
+            }
             // The database alone holds the state until there is space for a base again.
             isGivenUp = true;
             DiskSpace.reclaim(base);
@@ -187,22 +196,21 @@ final class BaseKeeper {
 
     /** Leaves no draft if there is no base to begin with, or the replay fails. */
     private void advanceDraft(long index) {
-        Path from = draft == null ? base : draft;
+        Path from = draft == null ? base : draft.file();
         if (Files.notExists(from)) {
             return;
         }
         try {
             if (draft == null) {
-                draft = Files.createTempDirectory(MEMORY, "jpmxcfs-").resolve(base.getFileName());
-            } else if (DatabasePosition.indexOf(draft) >= index) {
+                draft = BaseDraft.create(data);
+            } else if (DatabasePosition.indexOf(draft.file()) >= index) {
                 return;
             }
-            replayTo(from, draft, index, () -> false);
+            replayTo(from, draft.file(), index, () -> false);
         } catch (IOException e) {
             LOG.warn(
-                    "{}: cannot advance this base database in {} while the disk is full ({}); the current tree will replace it, so earlier trees can no longer be rebuilt from this file",
+                    "{}: cannot advance this base database in memory while the disk is full ({}); if a write needs the space, the current tree will replace it, and earlier trees can no longer be rebuilt from this file",
                     base,
-                    MEMORY,
                     FailureText.of(e));
             discardDraft();
         }
@@ -214,7 +222,7 @@ final class BaseKeeper {
     }
 
     private long draftBytes() {
-        return draft == null ? 0 : draft.toFile().length();
+        return draft == null ? 0 : draft.file().toFile().length();
     }
 
     /** Makes the draft the base, if there is one and the disk has space for it. */
@@ -236,42 +244,34 @@ final class BaseKeeper {
         if (draft != null
                 && disk.freeBytes() > draftBytes()
                 && (isDraftCovered || disk.hasSpaceForBase())
-                && tryToWrite(() -> Backups.copyWhole(draft, base))) {
+                && tryToWrite(() -> Backups.copyWhole(draft.file(), base))) {
             isGivenUp = false;
             discardDraft();
         }
     }
 
     /** A snapshot or a repair may have replaced the base or the journal since. */
-    private void discardOutdatedDraft() throws IOException {
-        if (draft != null
-                && (Files.notExists(draft)
-                        || Files.exists(base)
-                        || DatabasePosition.indexOf(draft) + 1 < journal.firstIndex())) {
+    private void discardOutdatedDraft() {
+        if (draft != null && !draft.isNeeded(data, journal)) {
             discardDraft();
         }
     }
 
     private void discardDraft() {
-        Path file = draft;
+        BaseDraft discarded = draft;
         draft = null;
-        try {
-            if (file != null) {
-                FileTree.delete(file.getParent());
-            }
-        } catch (IOException e) {
-            LOG.debug("cannot delete {}", file, e);
+        if (discarded != null) {
+            discarded.delete();
         }
     }
 
-    /** Stores the draft if it can, and frees its memory. Call it when the thread has ended. */
+    /** Stores the draft, or leaves it to the next start. Call it when the thread has ended. */
     void close() {
         try {
             storeDraft();
         } catch (IOException e) {
-            LOG.debug("cannot write {}; the next start writes the current tree", base, e);
+            LOG.debug("cannot write {}; the next start tries again", base, e);
         }
-        discardDraft();
     }
 
     private boolean hasBaseAt(long index) {

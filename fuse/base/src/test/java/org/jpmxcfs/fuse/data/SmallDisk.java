@@ -58,6 +58,11 @@ public record SmallDisk(Path path) implements AutoCloseable {
         assertEquals(0, run("head -c " + taken + " /dev/zero >>disk/ballast && sync -f disk"));
     }
 
+    /** Gives back the space that {@link #fill} has taken. */
+    public void free() throws IOException {
+        Files.delete(path.resolve("ballast"));
+    }
+
     /** As the kernel does after an error of the disk. */
     public void makeReadOnly() throws IOException {
         assertEquals(0, run("mount -o remount,ro disk"));
@@ -81,6 +86,7 @@ public record SmallDisk(Path path) implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        BaseDraft.create(new DataDirectory(path)).delete(); // replaces one that a node has left
         assertEquals(0, run("umount --lazy disk"));
     }
 }
