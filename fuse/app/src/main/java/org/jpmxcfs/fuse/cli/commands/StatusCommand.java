@@ -101,11 +101,22 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
             }
             shown.remove("members"); // 'jpmxcfs cluster status' has a table of them
             shown.remove("authors"); // 'jpmxcfs health' has them in words
+            if (shown.get("journal") instanceof ObjectNode journal) {
+                rename(journal, "historySeconds", "changesReachBackSeconds");
+                rename(journal, "expectedHistorySeconds", "changesWillReachBackSeconds");
+                rename(journal, "ageSeconds", "runtimeStateReachesBackSeconds");
+            }
             if (status.order().inCluster().isPresent()) {
                 shown.set("cluster", ClusterText.of(status.order()));
             }
         }
         Facts.print(shown, asJson, out);
+    }
+
+    private static void rename(ObjectNode object, String name, String newName) {
+        if (object.has(name)) {
+            object.set(newName, object.remove(name));
+        }
     }
 
     static void list(LiveMount.All mounts, boolean asJson, PrintWriter out) throws UserException {
