@@ -685,6 +685,16 @@ public final class ChronicleJournal implements Journal, BackgroundSync {
         lifecycle.requestEnd();
     }
 
+    /** Carries out a pending {@link #endSegment}, for a writer that appends nothing at present. */
+    public void finishSegmentEnd() throws JournalException {
+        synchronized (writing) {
+            if (!isClosed && lifecycle.isEndRequested()) {
+                writer.requireUsable();
+                prepare();
+            }
+        }
+    }
+
     /** Whether {@link #endSegment} waits for an append. */
     public boolean isSegmentEnding() {
         return lifecycle.isEndRequested();

@@ -1,9 +1,12 @@
 package org.jpmxcfs.fuse.archive;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
@@ -77,6 +80,19 @@ public final class ArchiveTrimming {
             archive.readState();
             return archive.records().firstIndex() > before;
         });
+    }
+
+    /** How much {@link #giveUpOldest} can free at least, and still keep a part of the archive. */
+    public long bytesBeforeNewestTree() throws IOException {
+        List<WholeTree> stored = WholeTree.listIn(files.trees());
+        long record = stored.isEmpty() ? 0 : stored.getLast().record();
+        List<SegmentStat> segments =
+                archive.state().map(known -> known.records().segments()).orElse(List.of());
+        long bytes = 0;
+        for (int i = 1; i < segments.size() && segments.get(i).firstIndex() <= record; i++) {
+            bytes += segments.get(i - 1).diskBytes();
+        }
+        return bytes;
     }
 
     /**

@@ -7,19 +7,22 @@ import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FileTree;
 
 /**
- * The free space of a node's disk. It limits what is derived from the history, but not the history.
- * Three marks apply, from the highest to the lowest:
+ * The free space of a node's disk. Three marks apply, from the highest to the lowest:
  *
  * <ol>
- *   <li>A temporary view leaves {@link #reserveBytes} free.
- *   <li>The view, the index and the archive stop growing halfway between the two other marks.
+ *   <li>Below {@link #reserveBytes}, the journal gives up what the archive leaves out. A temporary
+ *       view leaves that much free.
+ *   <li>The view and the index stop growing halfway between the two other marks.
  *   <li>When the disk {@linkplain #isFull is full}, changes wait while the view is deleted.
  * </ol>
  *
+ * @param usableBytes what any user can still write
+ * @param freeBytes what the node can still write, which is more for root on ext4
  * @param databaseBytes the size of {@code config.db}, and so about that of a new base
- * @param foreignBytes what the node never uses, because it belongs to pmxcfs
+ * @param foreignBytes what the node leaves to pmxcfs
  */
-public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, long foreignBytes) {
+public record DiskLimits(
+        long totalBytes, long usableBytes, long freeBytes, long databaseBytes, long foreignBytes) {
     /** An observer records nothing while less is free, and leaves the rest to pmxcfs. */
     public static final long LEFT_TO_PMXCFS_BYTES = 128L << 20;
 
@@ -40,15 +43,20 @@ public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, lo
     /** Measures the disk of a directory that holds a part of the history. */
     public static DiskLimits of(DataDirectory data, Path directory) {
         boolean isObserver = Files.exists(data.observerMark());
-        long freeBytes =
-                isObserver ? directory.toFile().getUsableSpace() : DiskSpace.freeBytes(directory);
+        long usableBytes = directory.toFile().getUsableSpace();
+        long freeBytes = isObserver ? usableBytes : DiskSpace.freeBytes(directory);
         long totalBytes = directory.toFile().getTotalSpace();
         long databaseBytes = data.database().toFile().length();
         if (totalBytes == 0) { // also a directory that was moved, which must not cost the history
-            return new DiskLimits(UNLIMITED_BYTES, UNLIMITED_BYTES, databaseBytes, 0);
+            return new DiskLimits(
+                    UNLIMITED_BYTES, UNLIMITED_BYTES, UNLIMITED_BYTES, databaseBytes, 0);
         }
         return new DiskLimits(
-                totalBytes, freeBytes, databaseBytes, isObserver ? LEFT_TO_PMXCFS_BYTES : 0);
+                totalBytes,
+                usableBytes,
+                freeBytes,
+                databaseBytes,
+                isObserver ? LEFT_TO_PMXCFS_BYTES : 0);
     }
 
     /** Records whether the node is an observer, for all processes that write its history. */
@@ -60,10 +68,20 @@ public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, lo
         }
     }
 
-    /** As {@link #isFull()}, but with only two system calls while there is plenty of space. */
-    public static boolean isFull(DataDirectory data) {
-        long plentyBytes = LEFT_TO_PMXCFS_BYTES + WORKING_BYTES + data.database().toFile().length();
-        return data.journal().toFile().getUsableSpace() < plentyBytes && of(data).isFull();
+    /** Whether the disk is certainly not {@linkplain #isLow low}; needs only two system calls. */
+    public static boolean hasPlenty(DataDirectory data) {
+        return data.journal().toFile().getUsableSpace()
+                >= RESERVE_BYTES_MAX + 3 * data.database().toFile().length();
+    }
+
+    /** Whether other programs have less than the {@linkplain #reserveBytes reserve}. */
+    public boolean isLow() {
+        return usableBytes < reserveBytes();
+    }
+
+    /** What is lacking to a quarter more than the reserve, which a low disk is brought back to. */
+    public long lackingBytes() {
+        return Math.max(0, reserveBytes() + reserveBytes() / 4 - usableBytes);
     }
 
     public boolean isFull() {

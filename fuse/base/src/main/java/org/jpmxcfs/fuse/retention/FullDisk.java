@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.retention;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,9 +29,9 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
  * Makes space for changes when the disk {@linkplain DiskLimits is full}. That needs neither space
  * nor the help of another process. One thread, except for {@link #awaitSpace}.
  *
- * <p>The view can be built again, and goes as soon as the disk is nearly full. History goes only
- * for a write that has really found no space: the oldest part that covers this write, and nothing
- * if that cannot help. An observer stops recording instead.
+ * <p>The view can be built again, and goes as soon as the disk is nearly full. Changes go only for
+ * a write that has really found no space: the oldest part that covers this write, and nothing if
+ * that cannot help. An observer stops recording instead.
  */
 final class FullDisk {
     /** How long a change waits for space to be made, before it takes what is left. */
@@ -38,9 +39,6 @@ final class FullDisk {
 
     /** Raft releases entries on its own threads, of which one may be waiting for space. */
     private static final Duration RELEASED_WITHIN = Duration.ofMillis(100);
-
-    /** A smaller segment is not ended early: giving it up would free too little. */
-    private static final long ENDED_BYTES_MIN = 1 << 20;
 
     /** What a write needs beside its record: a new segment, and the file system's own blocks. */
     private static final long MARGIN_BYTES = 256 << 10;
@@ -101,12 +99,24 @@ final class FullDisk {
         this.growth = new RecentGrowth(nanoTime);
     }
 
-    /** On a full disk, waits for one attempt of a task. Runs on the thread that appends. */
+    /**
+     * Wakes a task if the disk is low, and waits for one attempt of it if the disk is full. Runs on
+     * the thread that appends.
+     */
     void awaitSpace(BackgroundTask task) {
-        if (journal.refusedBytes() > 0 || DiskLimits.isFull(data)) {
+        boolean isRefused = journal.refusedBytes() > 0;
+        if (!isRefused && DiskLimits.hasPlenty(data)) {
+            return;
+        }
+        DiskLimits disk = DiskLimits.of(data);
+        // A waiting change interrupts the task, and an observer could gain only the view by that.
+        boolean mayGain = !disk.isOfObserver() || Files.exists(data.view());
+        if (isRefused || (disk.isFull() && mayGain)) {
             long request = spaceRequests.incrementAndGet();
             task.wake();
             Polling.await(SPACE_MADE_WITHIN, () -> servedRequests >= request || task.isStopped());
+        } else if (disk.isLow()) {
+            task.wake();
         }
     }
 
@@ -130,7 +140,7 @@ final class FullDisk {
     /** Frees what the present state of the disk calls for; returns whether it deleted history. */
     boolean makeSpace() throws IOException {
         long refusedBytes = journal.refusedBytes();
-        boolean isFull = DiskLimits.isFull(data);
+        boolean isFull = DiskLimits.of(data).isFull();
         long derivedBytes = 0;
         if (isFull) {
             derivedBytes = data.view().toFile().length();
@@ -140,14 +150,13 @@ final class FullDisk {
         if (isPending()) {
             return discardGivenUp();
         }
-        if (!isFull && refusedBytes == 0) {
-            return false;
-        }
         DiskLimits disk = DiskLimits.of(data);
+        if (isFull || disk.isLow() || refusedBytes > 0) {
+            endLargeSegment(disk);
+        }
         if (disk.isOfObserver()) {
             return false;
         }
-        endLargeSegment(disk);
         // A write that fails although it fits has met a quota, whose excess is unknown.
         if (refusedBytes == 0 || (!isFull && refusedBytes <= disk.spareBytes())) {
             return false;
@@ -180,7 +189,8 @@ final class FullDisk {
         List<SegmentStat> segments = journal.stat().segments();
         long newestBytes = segments.getLast().diskBytes();
         long endedBytes = journal.stat().diskBytes() - newestBytes;
-        if (newestBytes > Math.max(Math.max(ENDED_BYTES_MIN, endedBytes), disk.freeBytes() / 2)) {
+        if (newestBytes
+                > Math.max(Math.max(LowDisk.FREED_BYTES_MIN, endedBytes), disk.spareBytes() / 4)) {
             journal.endSegment();
         }
     }
@@ -211,7 +221,7 @@ final class FullDisk {
         return false;
     }
 
-    /** The archive holds years in little space, so it is spared if the journal has enough. */
+    /** An archive holds years in little space, so it is spared if the journal has enough. */
     private boolean giveUpOldest(long lackingBytes, DiskLimits disk) throws IOException {
         long archiveBytes = archive.diskBytes();
         if (freedBytes(cutsUpTo(journal.lastIndex())) + archiveBytes < lackingBytes) {
@@ -231,7 +241,7 @@ final class FullDisk {
         helpedNanos = nanoTime.getAsLong();
         isSpaceHeld = isCopyOnWrite;
         growth.clear();
-        if (journalBytes >= bytes) {
+        if (journalBytes >= bytes && !isArchiveFirst(bytes, disk)) {
             giveUpSegments(cuts, bytes, disk);
         } else if (archiveBytes >= bytes || cuts.isEmpty()) {
             giveUpArchived(bytes, disk);
@@ -243,6 +253,13 @@ final class FullDisk {
             base.tryToFlush();
         }
         return true;
+    }
+
+    /** If changes themselves have filled the disk, the oldest go, and not the unarchived newest. */
+    private boolean isArchiveFirst(long bytes, DiskLimits disk) throws IOException {
+        return freedBytes(cutsUpTo(archive.lastIndex())) < bytes
+                && archive.diskBytes() > disk.reserveBytes()
+                && archive.trimming().bytesBeforeNewestTree() >= bytes;
     }
 
     /** The ends of the ended segments that have no later entry than this one, oldest first. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.archive.Archive;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The thread that keeps the history within its limits. It deletes old segments of the journal,
  * compresses others, and maintains the history's index. It fills the {@link Archive}, at the latest
- * before the size limit deletes entries, and deletes its oldest segments by the same limits.
+ * before the size limit or a {@link LowDisk} deletes entries, and deletes its oldest segments by
+ * the same limits.
  *
  * <p>{@link RetentionPlan} says what to delete, {@link BaseKeeper} advances the base first, and
  * {@link FullDisk} makes space for a write that has found none. {@link LiveRepair} bridges damage.
@@ -51,6 +53,7 @@ public final class Retention implements BackgroundSync, AutoCloseable {
     private final HistoryIndexer indexing;
     private final BaseKeeper base;
     private final HistoryLosses losses;
+    private final LowDisk lowDisk;
     private final FullDisk fullDisk;
     private final LiveRepair repair;
     private final BackgroundTask task =
@@ -88,6 +91,7 @@ public final class Retention implements BackgroundSync, AutoCloseable {
         this.indexing = new HistoryIndexer(data.journal(), data.base());
         this.base = new BaseKeeper(data, journal, materializer);
         this.losses = new HistoryLosses(data, archive, journal, clock);
+        this.lowDisk = new LowDisk(data, journal, archive, nanoTime);
         this.fullDisk =
                 new FullDisk(data, journal, archive, base, indexing, losses, peers, nanoTime);
         this.repair =
@@ -158,7 +162,8 @@ public final class Retention implements BackgroundSync, AutoCloseable {
                         limitsInForce(!run.equals(History.Run.NONE)),
                         run,
                         stat,
-                        archive.diskBytes());
+                        archive.diskBytes(),
+                        lowDisk.firstAffordable(stat));
         JournalStat.SegmentStat newest = stat.segments().get(stat.segments().size() - 1);
         indexing.segmentsEnded(newest.firstIndex() - 1);
         closedBytes = stat.diskBytes() - newest.diskBytes();
@@ -178,7 +183,10 @@ public final class Retention implements BackgroundSync, AutoCloseable {
 
     /** Archives some entries, as long as the disk has space for them; returns whether it did. */
     private boolean archiveWithinSpace() {
-        return hasDerivedSpace() && archive.advance(() -> shouldStop() || !hasDerivedSpace());
+        BooleanSupplier hasSpace = lowDisk.archiveSpace();
+        return !base.isGivenUp()
+                && hasSpace.getAsBoolean()
+                && archive.advance(() -> shouldStop() || !hasSpace.getAsBoolean());
     }
 
     private boolean hasDerivedSpace() {
@@ -193,7 +201,10 @@ public final class Retention implements BackgroundSync, AutoCloseable {
             }
             plan = plan();
         }
-        long wanted = plan.firstWanted();
+        long wanted = plan.firstKept(replaceableIndex());
+        if (wanted > base.flushedIndex() + 1 && DiskLimits.of(data).isLow()) {
+            base.tryToFlush(); // HA's status would otherwise wait for up to a minute
+        }
         long unneeded = Math.min(wanted, materializer.flushedIndex() + 1);
         isDropPending = unneeded < wanted;
         long before = journal.firstIndex();
@@ -230,6 +241,16 @@ public final class Retention implements BackgroundSync, AutoCloseable {
         warned = "";
         LOG.info("deleted old journal entries {} to {}", before, journal.firstIndex() - 1);
         return true;
+    }
+
+    /** The last entry that archive and base can take over from the journal; 0 for none. */
+    private long replaceableIndex() {
+        return DiskLimits.of(data).hasSpaceForBase()
+                ? archive.state()
+                        .filter(Archive.State::isMatching)
+                        .map(Archive.State::lastIndex)
+                        .orElse(0L)
+                : 0;
     }
 
     /** Returns whether it has deleted segments of the archive. */
@@ -312,7 +333,9 @@ public final class Retention implements BackgroundSync, AutoCloseable {
     /** Does the most urgent work, and returns how long to rest. */
     private long maintain() {
         repairJournal(); // first, since a base cannot be advanced across damage
-        boolean isMore = fullDisk.serve(this::tryToDrop);
+        // Otherwise changes that keep waiting for a full disk would prevent all other work.
+        boolean isMore = fullDisk.isSpaceAwaited();
+        isMore |= fullDisk.serve(this::tryToDrop);
         long startNanos = System.nanoTime();
         if (advanceIndex()) {
             // Works half of the time at most, to leave the processor to others.
@@ -362,7 +385,10 @@ public final class Retention implements BackgroundSync, AutoCloseable {
     }
 
     private void storeTrees() {
-        if (hasDerivedSpace() && !hasSegmentBegun()) {
+        // A full disk can delete a part of the archive only up to a whole tree.
+        if (!hasSegmentBegun()
+                && !base.isGivenUp()
+                && DiskLimits.of(data).hasSpaceToAdvanceBase()) {
             archive.protection().storeTrees(this::shouldPostpone);
         }
     }
@@ -395,7 +421,9 @@ public final class Retention implements BackgroundSync, AutoCloseable {
     /** Archives some entries if that is due; returns whether it did. */
     boolean advanceArchive() {
         restedNanos = System.nanoTime();
-        return (archive.filling().isUrgent() || (isQuiet && archive.filling().isDue()))
+        return (archive.filling().isUrgent()
+                        || lowDisk.isArchivingDue()
+                        || (isQuiet && archive.filling().isDue()))
                 && !fullDisk.isSpaceAwaited()
                 && archiveWithinSpace();
     }

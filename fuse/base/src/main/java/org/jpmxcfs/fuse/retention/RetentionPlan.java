@@ -4,19 +4,34 @@ import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.log.chronicle.JournalStat;
 
 /**
- * What the limits allow at one moment, as a pure function of sizes and times.
+ * What the limits and the disk allow at one moment, as a pure function of sizes and times.
  *
  * @param journal its segments
  * @param archiveBytes what the archive's records take
+ * @param firstAffordable see {@link LowDisk#firstAffordable}
  */
-record RetentionPlan(History limits, History.Run run, JournalStat journal, long archiveBytes) {
+record RetentionPlan(
+        History limits,
+        History.Run run,
+        JournalStat journal,
+        long archiveBytes,
+        long firstAffordable) {
 
     long journalBytesMax() {
         return limits.bytesMax(limits.bytes() - archiveBytes);
     }
 
-    /** The first entry that the journal should keep. */
+    /** The first entry that the journal should keep, once the archive has the earlier ones. */
     long firstWanted() {
+        return Math.max(firstInLimits(), firstAffordable);
+    }
+
+    /** The first entry to keep now. Only the limits delete what the archive lacks. */
+    long firstKept(long archivedIndex) {
+        return Math.max(firstInLimits(), Math.min(firstAffordable, archivedIndex + 1));
+    }
+
+    private long firstInLimits() {
         return limits.firstIndexToKeep(journal, run, journalBytesMax());
     }
 

@@ -21,12 +21,19 @@ class DiskLimitsTest {
         long freeBytes = DiskLimits.LEFT_TO_PMXCFS_BYTES + MIB;
 
         // when
-        DiskLimits limits = new DiskLimits(500 * MIB, freeBytes, MIB, foreignBytes);
+        DiskLimits limits = new DiskLimits(500 * MIB, freeBytes, freeBytes, MIB, foreignBytes);
 
         // then
         assertTrue(limits.isFull());
         assertTrue(limits.reserveBytes() > freeBytes);
         assertEquals(0, limits.derivedBytesMax());
+    }
+
+    @Test
+    void shouldBeLowIfOnlyRootCanStillWrite() {
+        DiskLimits limits = new DiskLimits(100_000 * MIB, 0, 5_000 * MIB, MIB, 0);
+
+        assertEquals(640 * MIB, limits.lackingBytes());
     }
 
     @Test

@@ -581,7 +581,7 @@ class RetentionTest {
                 fill(disk.resolve("others"));
                 retention.drop();
                 // then the view is enough
-                assertTrue(DiskSpace.freeBytes(disk) >= 12 << 20);
+                assertEquals(0, open.getFirst().size());
                 assertEquals(1, reader.firstIndex());
                 // and when nothing is free, not even for the database or a new base
                 node.write("small", "the base lacks this");
@@ -590,7 +590,7 @@ class RetentionTest {
                 node.journal.setSpaceCheck(() -> dropUnchecked(retention));
                 node.write("large", "n".repeat(500_000));
                 // then
-                assertFalse(retention.loss().isEmpty());
+                assertTrue(node.journal.firstIndex() > 1);
                 assertEquals(node.journal.firstIndex() - 1, base(disk).appliedIndex());
                 assertThrows(JournalException.class, ofDaemon::next);
             } finally {

@@ -12,9 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jpmxcfs.fuse.data.BaseDraft;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.data.SmallDisk;
@@ -46,21 +49,215 @@ class ScarceSpaceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldKeepAllHistoryWhileNoWriteLacksSpace(boolean isObserver) throws IOException {
-        try (SmallDisk disk = SmallDisk.tmpfs(directory, 96);
+    void shouldKeepTheReserveAndAllChangesWhileHaWritesItsStatus(boolean isObserver)
+            throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, isObserver ? 156 : 28);
                 StoredNode node = StoredNode.open(disk.path())) {
-            archiveGrantAmidStatus(node);
-            long archiveBytes = node.archive.diskBytes();
             DiskLimits.setObserver(node.data(), isObserver);
             Retention retention = retention(node);
+            grantAmidStatus(node, 0);
 
-            for (int mebibytes : new int[] {12, 6, 0}) {
-                disk.fillExcept(mebibytes << 20);
+            for (int round = 0; round < 8; round++) {
+                rewrite(node, STATUS, 2);
+                retention.drop();
+                assertFalse(DiskLimits.of(node.data()).isLow());
+            }
+
+            assertTrue(node.journal.firstIndex() > 1);
+            assertTrue(hasGrant(node));
+            assertEquals("", retention.loss());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldArchiveAlthoughTheJournalHasTakenNearlyAllSpace(boolean isObserver)
+            throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path())) {
+            DiskLimits.setObserver(node.data(), isObserver);
+            grantAmidStatus(node, 12);
+            disk.fillExcept(4 << 20);
+
+            assertTrue(retention(node).drop());
+
+            assertTrue(DiskSpace.freeBytes(disk.path()) > 6 << 20);
+            assertTrue(hasGrant(node));
+        }
+    }
+
+    @Test
+    void shouldFreeTheNewestSegmentOfAnObserverThatHasPaused() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 256);
+                StoredNode node = StoredNode.withoutTimedFlush(disk.path(), LIMITS)) {
+            DiskLimits.setObserver(node.data(), true);
+            grantAmidStatus(node, 8);
+            assertEquals(1, node.journal.stat().segments().size());
+            disk.fillExcept(DiskLimits.LEFT_TO_PMXCFS_BYTES - (2 << 20));
+            Retention retention = retention(node);
+
+            assertFalse(retention.drop());
+            node.journal.finishSegmentEnd();
+            assertTrue(retention.drop());
+
+            assertTrue(DiskSpace.freeBytes(disk.path()) > DiskLimits.LEFT_TO_PMXCFS_BYTES);
+            assertTrue(hasGrant(node));
+        }
+    }
+
+    @Test
+    void shouldKeepWhatCannotBeArchivedWhileNoWriteLacksSpace() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path())) {
+            grantAmidStatus(node, 6);
+            Retention retention = retention(node);
+
+            for (long bytes : new long[] {2 << 20, 0}) {
+                disk.fillExcept(bytes);
                 assertFalse(retention.drop());
             }
 
             assertEquals(1, node.journal.firstIndex());
-            assertEquals(archiveBytes, node.archive.diskBytes());
+        }
+    }
+
+    @Test
+    void shouldLoseNoChangeForWritesWhileAnotherProgramTakesAllFreedSpace() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node)) {
+            // given
+            node.create("notes");
+            grantAmidStatus(node, 12);
+            for (int mebibytes : new int[] {5, 4, 3}) {
+                disk.fillExcept(mebibytes << 20);
+                retention.drop();
+            }
+            long first = node.journal.firstIndex();
+            fillWithReserve(disk, node);
+            retention.guardSpace();
+
+            // when
+            save(node);
+
+            // then
+            assertTrue(first > 1 && node.journal.firstIndex() > first);
+            assertEquals("", retention.loss());
+            assertTrue(hasGrant(node));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300 << 10})
+    void shouldKeepTheEntriesThatTheDatabaseLacks(int freeBytes) throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.withoutTimedFlush(disk.path(), LIMITS);
+                Retention retention = retention(node)) {
+            // given an ended segment with a small tree, and no space to write the present one
+            node.create("notes");
+            for (int i = 0; i < 4; i++) {
+                save(node);
+            }
+            node.write("notes", "short");
+            node.journal.endSegment();
+            save(node);
+            node.journal.setSpaceCheck(() -> assertDoesNotThrow(retention::drop));
+            Files.delete(node.data().journal().resolve(".queue/reserve"));
+            disk.fillExcept(freeBytes);
+
+            // when
+            Outcome outcome =
+                    node.trySubmit(new Mutation.Write(Location.of("notes"), 0, new byte[1 << 20]));
+            long flushedIndex = node.materializer.flushedIndex();
+            disk.free();
+
+            // then
+            assertEquals(1, node.journal.firstIndex());
+            assertEquals(0, flushedIndex);
+            assertTrue(Files.exists(node.data().base()));
+            assertFalse(outcome.isDone());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheRemainingHistoryOverAStopOnAFullDisk(boolean isOfEarlierVersion)
+            throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48)) {
+            // given a next base that the disk has no space for
+            Path draft;
+            try (StoredNode node = StoredNode.open(disk.path())) {
+                rewrite(node, "notes", 3);
+                node.write("user.cfg", GRANT);
+                rewrite(node, "notes", 1);
+                JournalPeers takingSpace =
+                        new JournalPeers(
+                                index -> {
+                                    assertDoesNotThrow(() -> node.journal.discardBefore(index));
+                                    assertDoesNotThrow(disk::fill);
+                                    return index;
+                                },
+                                _ -> true);
+                Retention freeing = retention(node, LIMITS, takingSpace);
+                node.journal.setSpaceCheck(() -> assertDoesNotThrow(freeing::drop));
+                fillWithReserve(disk, node);
+                trySave(node);
+                freeing.close();
+                draft = BaseDraft.recover(node.data(), node.journal).orElseThrow().directory();
+                disk.free();
+            }
+            if (isOfEarlierVersion) {
+                Path unnamed = Files.createTempDirectory(Path.of("/dev/shm"), "jpmxcfs-");
+                Files.move(draft.resolve("base.db"), unnamed.resolve("base.db"));
+                draft = unnamed;
+            }
+
+            // when
+            try (StoredNode node = StoredNode.open(disk.path())) {
+                // then
+                assertTrue(node.journal.firstIndex() > 1);
+                assertTrue(hasGrant(node));
+                assertEquals(List.of(), node.repairs);
+                assertFalse(Files.exists(draft));
+            }
+        }
+    }
+
+    @Test
+    void shouldDeleteOnlyItsOwnUnneededDraftAtAStart() throws IOException {
+        DataDirectory data = new DataDirectory(directory.resolve("node"));
+        StoredNode.open(data.path()).close();
+        BaseDraft own = BaseDraft.create(data);
+        Files.copy(data.base(), own.file());
+        BaseDraft ofCopy = BaseDraft.create(new DataDirectory(directory.resolve("copy")));
+        try {
+            Files.copy(data.base(), ofCopy.file());
+
+            StoredNode.open(data.path()).close();
+
+            assertFalse(Files.exists(own.directory()));
+            assertTrue(Files.exists(ofCopy.file()));
+        } finally {
+            ofCopy.delete();
+        }
+    }
+
+    @Test
+    void shouldGiveUpTheOldestChangesIfChangesHaveFilledTheDisk() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 96);
+                StoredNode node = StoredNode.open(disk.path());
+                Retention retention = retention(node)) {
+            rewrite(node, "notes", 24);
+            leaveHistoryToArchive(node);
+            rewrite(node, "notes", 2);
+            long first = node.journal.firstIndex();
+            fillWithReserve(disk, node);
+            node.journal.setSpaceCheck(() -> assertDoesNotThrow(retention::drop));
+
+            save(node);
+
+            assertTrue(retention.loss().contains("before entry"), retention::loss);
+            assertEquals(first, node.journal.firstIndex());
         }
     }
 
@@ -341,11 +538,10 @@ class ScarceSpaceTest {
         node.dropJournalUpTo(node.lastIndex());
     }
 
-    private void archiveGrantAmidStatus(StoredNode node) throws IOException {
+    private void grantAmidStatus(StoredNode node, int mebibytes) throws IOException {
         node.makeDirectory("ha");
         node.write("user.cfg", GRANT);
-        rewrite(node, STATUS, 12);
-        node.archiveAll();
+        rewrite(node, STATUS, mebibytes);
     }
 
     /** Saves contents of half a mebibyte that hardly compress. */
@@ -364,6 +560,10 @@ class ScarceSpaceTest {
     }
 
     private Retention retention(StoredNode node, History limits) {
+        return retention(node, limits, JournalPeers.NONE);
+    }
+
+    private Retention retention(StoredNode node, History limits, JournalPeers peers) {
         return new Retention(
                 limits.on(node.data()),
                 node.journal,
@@ -372,6 +572,6 @@ class ScarceSpaceTest {
                 node.data(),
                 InstantSource.system(),
                 nanoTime::get,
-                JournalPeers.NONE);
+                peers);
     }
 }

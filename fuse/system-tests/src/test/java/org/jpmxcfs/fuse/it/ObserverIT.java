@@ -262,7 +262,7 @@ class ObserverIT {
     }
 
     @Test
-    void shouldGiveUpOldHistoryRatherThanStopRecording() throws Exception {
+    void shouldGiveUpOldRuntimeStateRatherThanStopRecording() throws Exception {
         // given: room for 32 MiB beside what is left to pmxcfs
         machine.run("mkdir", "-p", "/var/lib/jpmxcfs").requireSuccess();
         machine.run("mount", "-t", "tmpfs", "-o", "size=160m", "tmpfs", "/var/lib/jpmxcfs")
@@ -270,7 +270,8 @@ class ObserverIT {
         machine.observe();
 
         // when
-        LargeSaves.replace(LargeSaves.to(machine.served("large")), 64 << 20);
+        Files.createDirectories(machine.served("ha"));
+        LargeSaves.replace(LargeSaves.to(machine.served("ha/manager_status")), 64 << 20);
 
         // then: saved again, since a retention that is still behind may give up this save, too
         Until.holds(

@@ -74,6 +74,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     private final MemberList membership;
     private final DataDirectory data;
     private final Path database;
+    private final ChronicleJournal journal;
     private final Materializer materializer;
     private final PmxcfsCalls pmxcfs;
     private final MountedChanges mounted;
@@ -138,6 +139,7 @@ public final class ObservedNode implements Ordering, Sequencer {
         this.membership = MemberList.single(nodeName);
         this.data = data;
         this.database = database;
+        this.journal = journal;
         this.materializer = materializer;
         this.pmxcfs = pmxcfs;
         this.mounted = new MountedChanges(pmxcfs, materializer::tree);
@@ -325,6 +327,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     private void follow() throws IOException {
         if (!hasSpace()) {
             observed.miss("changed while the disk was full");
+            journal.finishSegmentEnd(); // retention can free only segments that have ended
             throw new IOException(
                     "recording is paused: less than %d MB of the disk are free; free some space"
                             .formatted(FREE_BYTES_MIN >> 20));

@@ -1,0 +1,101 @@
+package org.jpmxcfs.fuse.retention;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalStat;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+
+/**
+ * Decides how journal and archive give space back when the disk {@linkplain DiskLimits#isLow is
+ * low}: the journal's oldest segments are archived, and then deleted. That costs runtime state and
+ * logins, but no change. One thread.
+ */
+final class LowDisk {
+    /** Less space is not worth ending or deleting segments for. */
+    static final long FREED_BYTES_MIN = 1 << 20;
+
+    /** Archiving leaves this much, so that it never takes the journal's released reserve. */
+    private static final long UNTOUCHED_BYTES = 2 << 20;
+
+    private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final DataDirectory data;
+    private final ChronicleJournal journal;
+    private final Archive archive;
+    private final LongSupplier nanoTime;
+    private long periodEndNanos;
+    private long keptBytes; // of the journal, until the period ends
+    private long firstIndex; // of the journal, when archiveBytes was noted
+    private long archiveBytes; // when the disk became low, or the journal last freed space
+
+    LowDisk(DataDirectory data, ChronicleJournal journal, Archive archive, LongSupplier nanoTime) {
+        this.data = data;
+        this.journal = journal;
+        this.archive = archive;
+        this.nanoTime = nanoTime;
+        this.periodEndNanos = nanoTime.getAsLong();
+    }
+
+    /**
+     * The first entry that the disk has space for. The journal is at most halved in a minute, plus
+     * a segment. Another program may take all freed space, and a write that then fails should find
+     * archived segments to delete, and cost no change.
+     */
+    long firstAffordable(JournalStat stat) {
+        DiskLimits disk = DiskLimits.of(data);
+        List<SegmentStat> segments = stat.segments();
+        long leftBytes = stat.diskBytes();
+        if (!disk.isLow() || leftBytes - segments.getLast().diskBytes() < FREED_BYTES_MIN) {
+            return stat.firstIndex();
+        }
+        if (nanoTime.getAsLong() - periodEndNanos >= 0) {
+            periodEndNanos = nanoTime.getAsLong() + PERIOD_NANOS;
+            keptBytes = leftBytes / 2;
+        }
+        long wantedBytes = Math.max(keptBytes, leftBytes - disk.lackingBytes());
+        int first = 0;
+        while (first + 1 < segments.size() && leftBytes > wantedBytes) {
+            leftBytes -= segments.get(first++).diskBytes();
+        }
+        return Math.max(stat.firstIndex(), segments.get(first).firstIndex());
+    }
+
+    /**
+     * Whether ended segments that are worth deleting are not archived, while the disk is low or
+     * nearly so. Archiving in advance lets a low disk get its space back sooner.
+     */
+    boolean isArchivingDue() {
+        JournalStat stat = journal.stat();
+        SegmentStat newest = stat.segments().getLast();
+        return archive.lastIndex() + 1 < newest.firstIndex()
+                && stat.diskBytes() - newest.diskBytes() >= FREED_BYTES_MIN
+                && DiskLimits.of(data).lackingBytes() > 0;
+    }
+
+    /**
+     * Returns a test of whether the archive may write more. It may take half of the free space, and
+     * on a low disk no more until the journal has freed some. So it neither starves nor fills the
+     * disk.
+     */
+    BooleanSupplier archiveSpace() {
+        DiskLimits disk = DiskLimits.of(data);
+        if (!disk.isLow() || firstIndex != journal.firstIndex()) {
+            firstIndex = journal.firstIndex();
+            archiveBytes = archive.diskBytes();
+        }
+        long takenBytes = Math.max(0, archive.diskBytes() - archiveBytes);
+        boolean mayWriteTree = archive.state().isEmpty() || archive.filling().isUrgent();
+        long treeBytes = mayWriteTree ? disk.databaseBytes() : 0;
+        if (disk.freeBytes() - takenBytes <= UNTOUCHED_BYTES + treeBytes) {
+            return () -> false;
+        }
+        long leftBytes = (disk.freeBytes() + takenBytes) / 2;
+        return () -> DiskLimits.of(data).freeBytes() > leftBytes;
+    }
+}
