@@ -336,7 +336,7 @@ final class JournalDirectory {
         return name.equals("lock") // of earlier versions
                 || name.equals(METADATA)
                 || name.equals("lost+found")
-                || name.startsWith(".");
+                || (name.startsWith(".") && !name.contains(SUFFIX)); // not an editor's swap file
     }
 
     /** Whether a file is neither a segment nor one of the other files that belong beside them. */

@@ -49,7 +49,7 @@ class GzipByHandTest {
     private final ManualClock clock = new ManualClock();
     private final List<Entry> entries = new ArrayList<>();
 
-    private enum Gzip {
+    enum Gzip {
         REPLACING,
         KEEPING,
         INTERRUPTED,
@@ -68,7 +68,7 @@ class GzipByHandTest {
         }
     }
 
-    private enum Gunzip {
+    enum Gunzip {
         REPLACING,
         KEEPING,
         INTERRUPTED,
@@ -293,6 +293,7 @@ class GzipByHandTest {
                         "20260101.cq4",
                         segment + ".bak",
                         segment + "~",
+                        "." + segment + ".swp",
                         "\377" + segment.substring(1))) {
             others.add(Files.writeString(directory.resolve(DiskNames.toPath(name)), "text"));
         }
