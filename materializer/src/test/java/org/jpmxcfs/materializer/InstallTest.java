@@ -35,14 +35,17 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+import org.jpmxcfs.materializer.sqlite.HiddenFilesCopy;
 import org.jpmxcfs.materializer.sqlite.SnapshotInstallation;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.sqlite.StoredLog;
 import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Changes;
 import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.LockTable;
+import org.jpmxcfs.materializer.tree.NodeType;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeListener;
 import org.jpmxcfs.materializer.tree.WholeDigest;
@@ -109,6 +112,27 @@ class InstallTest {
 
         assertEquals(count + 1, old.materializer.lastingChangeCount());
         assertTrue(old.materializer.hasLastingChangeAfter(NEW_INDEX - 1));
+    }
+
+    @Test
+    void shouldKeepTheHiddenFilesOfASnapshotThroughTheNextOne() throws Exception {
+        // given a snapshot of an earlier version, whose orphan has a checksum
+        Path hiding = directory.resolve("hiding.snapshot");
+        Files.copy(snapshot, hiding);
+        Attributes orphan = new Attributes(1, 99_999, 1, 0, 0, NodeType.FILE, "orphan", 1);
+        try (SqliteStore store = SqliteStore.open(hiding)) {
+            store.put(List.of(new Changes.Row(orphan, Content.of(new byte[] {7}))), 1);
+        }
+
+        // when
+        old.materializer.install(hiding, NEW_INDEX);
+
+        // then
+        assertEquals(newDigest, digest(old.materializer.tree()));
+        assertEquals(List.of(), DatabaseCheck.check(database()));
+        old.materializer.install(snapshot, NEW_INDEX);
+        HiddenFilesCopy copy = HiddenFilesCopy.in(directory).getFirst();
+        assertArrayEquals(new byte[] {7}, copy.content(copy.files().getFirst()));
     }
 
     @Test

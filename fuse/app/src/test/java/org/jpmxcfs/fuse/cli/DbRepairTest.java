@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cli.commands.service.NodeSwitch;
 import org.jpmxcfs.fuse.cluster.adoption.FormerTree;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -181,6 +182,23 @@ class DbRepairTest {
         succeeding(CommandRun.of("db", "repair", "--yes", export));
         succeeding(db("import", option, export));
         assertEquals("hidden", files().get(GUEST));
+    }
+
+    @Test
+    void shouldRefuseToPlanAnInstallationOfTheService() throws Exception {
+        // given
+        insert(TWICE);
+        Path ofSystem = Files.createDirectories(temp.resolve("var/lib/pve-cluster"));
+        Files.copy(data.database(), ofSystem.resolve("config.db"));
+
+        try (NodeSwitch node = new NodeSwitch(temp, _ -> {})) {
+            // when
+            IOException refusal =
+                    assertThrows(IOException.class, () -> node.install(Optional.empty(), false));
+
+            // then
+            assertTrue(refusal.getMessage().contains(GUEST), refusal::getMessage);
+        }
     }
 
     @Test

@@ -12,11 +12,13 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +115,24 @@ class RecordedDatabaseIT {
         Files.delete(daemon.mount("nodes", "pve2/qemu-server/100.conf"));
         assertEquals(0, daemon.terminate());
         assertEquals("ok", sqlite3(daemon.data("config.db"), "PRAGMA integrity_check"));
+    }
+
+    @Test
+    void shouldServeAFileThatItHasServedAndNameItsHiddenFilesInHealth() throws Exception {
+        // given the database as an earlier version has left it
+        Path database = daemon.data("config.db");
+        sqlite3(database, "INSERT INTO tree VALUES (1, 80000, 1, 0, 1, 8, 'orphan', x'78')");
+        try (SqliteStore store = SqliteStore.open(database)) {
+            store.setJournal(new UUID(1, 1));
+        }
+
+        // when
+        daemon.start();
+
+        // then
+        CommandRun health = daemon.run("health", daemon.mount().toString());
+        assertTrue(health.out().contains("lacks 1 file (orphan (inode 1))"), health::toString);
+        assertTrue(health.out().contains("'jpmxcfs db repair --data-dir "), health::toString);
     }
 
     /** Only names the workplace of the node that starts from a backup. */

@@ -135,6 +135,23 @@ class ObservedNodeTest {
         assertEquals(List.of("pw lions and more", "pw <***>"), logTexts());
     }
 
+    @Test
+    void shouldReportTheHiddenFilesOfPmxcfsUntilTheyAreGone() throws Exception {
+        // given
+        observer.close();
+        long orphan = peer.create(999, "orphan");
+
+        // when
+        begin();
+
+        // then
+        Until.holds("reported", () -> node.materializer.hiddenFiles().size() == 1);
+        observer.close();
+        peer.delete(orphan);
+        begin();
+        Until.holds("cleared", () -> node.materializer.hiddenFiles().isEmpty());
+    }
+
     private List<String> logTexts() {
         return node.materializer.tree().clusterLog().newest(10).stream()
                 .map(LogLine::text)
