@@ -45,7 +45,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private volatile ContentSource contents; // that reader, or the frozen one of the mode
     private RowWriter writer; // null after a failure, until the next use
     private DatabaseRepair repair; // null if repairs are not enabled
-    private StoreMode mode = StoreMode.TRUSTED;
+    private StoreMode mode = new StoreMode.Trusted();
     private volatile boolean isCheckpointed; // the database file alone is complete
     private volatile boolean isWriting;
     private volatile long writtenBytes;
@@ -328,7 +328,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                 writer().commit(state); // records it, which OrphanedWal needs after a crash
             }
             if (mode instanceof StoreMode.Rebuilt) {
-                mode = StoreMode.TRUSTED;
+                mode = new StoreMode.Trusted();
             }
         });
     }
@@ -373,7 +373,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         try {
             writer();
             copyOpenFile(rewritten);
-            exchange(rewritten, Keeping.NOTHING, StoreMode.TRUSTED);
+            exchange(rewritten, Keeping.NOTHING, new StoreMode.Trusted());
         } catch (SQLException e) {
             throw StoreException.of(file, e);
         } finally {
@@ -519,7 +519,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             ownReader.close();
             closeWriter();
             closeReplaced();
-            mode = StoreMode.CLOSED;
+            mode = new StoreMode.Closed();
         }
     }
 
@@ -562,7 +562,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         if (touch != Touch.NONE) {
             // No pause applies: the disk has not failed, and writes may wait for the new file.
             Keeping keeping = touch == Touch.CHANGED ? Keeping.COPY_WITH_LOG : Keeping.COPY;
-            repair.reportTouch(touch, rebuild(keeping, StoreMode.TRUSTED));
+            repair.reportTouch(touch, rebuild(keeping, new StoreMode.Trusted()));
         }
     }
 
@@ -595,7 +595,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private void rebuildAfter(StoreException failure) throws StoreException {
         // A file that never held more than its predecessor is not worth keeping.
         Keeping keeping = mode.isRebuilt() ? Keeping.NOTHING : Keeping.AS_DAMAGED;
-        repair.attempt(failure, () -> rebuild(keeping, StoreMode.REBUILT));
+        repair.attempt(failure, () -> rebuild(keeping, new StoreMode.Rebuilt()));
     }
 
     private boolean repairDeleted() {

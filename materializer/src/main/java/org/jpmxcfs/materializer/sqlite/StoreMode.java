@@ -4,10 +4,6 @@ import java.util.Optional;
 
 /** What a {@link SqliteStore} may do with its file. */
 sealed interface StoreMode {
-    StoreMode TRUSTED = new Trusted();
-    StoreMode REBUILT = new Rebuilt();
-    StoreMode CLOSED = new Closed();
-
     /** The file is read and written. */
     record Trusted() implements StoreMode {}
 

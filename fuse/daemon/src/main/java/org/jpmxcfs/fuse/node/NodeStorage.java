@@ -60,6 +60,7 @@ import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.sqlite.SkippedFile;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Sequencer;
 import org.slf4j.Logger;
@@ -85,6 +86,7 @@ final class NodeStorage extends NodePart {
     private DataDirectoryWatch watch;
     private Retention retention;
     private LossNote loss;
+    private volatile SqliteStore withoutHiddenFiles; // null unless the last look has found none
     private Optional<String> openGap = Optional.empty();
     private Optional<String> lostMembership = Optional.empty();
 
@@ -467,14 +469,19 @@ final class NodeStorage extends NodePart {
             return HiddenFiles.describe(
                     observed, inDatabase, "with pmxcfs stopped, " + HiddenFiles.repairOf(ofPmxcfs));
         }
-        if (config.mount().isEmpty()) {
+        // Listing the data directory may wait for a busy disk, and only a load adds a copy.
+        SqliteStore store = materializer.store();
+        if (config.mount().isEmpty() || store == withoutHiddenFiles) {
             return Optional.empty();
         }
-        return HiddenFiles.warning(
-                config.data(),
-                inDatabase,
-                mode == Mode.MEMBER || mode == Mode.COROSYNC
-                        ? HiddenFiles.repairOf(config.data())
-                        : HiddenFiles.stoppedRepair(config.data()));
+        Optional<String> warning =
+                HiddenFiles.warning(
+                        config.data(),
+                        inDatabase,
+                        mode == Mode.MEMBER || mode == Mode.COROSYNC
+                                ? HiddenFiles.repairOf(config.data())
+                                : HiddenFiles.stoppedRepair(config.data()));
+        withoutHiddenFiles = warning.isEmpty() ? store : null;
+        return warning;
     }
 }
