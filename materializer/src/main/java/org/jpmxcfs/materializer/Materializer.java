@@ -72,6 +72,7 @@ public final class Materializer implements BackgroundSync, AutoCloseable {
     private volatile LongConsumer flushListener = nanos -> {};
     private volatile LongConsumer checkpointListener = index -> {};
     private volatile DatabaseRepair repair; // null until enableRepair
+    private volatile boolean hasSkippedRows;
     private volatile List<SkippedFile> hiddenFiles = List.of();
 
     // The locks are taken in this order.
@@ -170,7 +171,8 @@ public final class Materializer implements BackgroundSync, AutoCloseable {
             LOG.warn("{}: {}", store.file(), warning);
         }
         hiddenFiles = List.of();
-        if (!loader.isComplete()) {
+        hasSkippedRows = !loader.isComplete();
+        if (hasSkippedRows) {
             setAsideHidden(store);
         }
         return new StoredTree(store, tree);
@@ -293,6 +295,11 @@ public final class Materializer implements BackgroundSync, AutoCloseable {
      */
     public List<SkippedFile> hiddenFiles() {
         return hiddenFiles;
+    }
+
+    /** Whether the last load has left a row out of the tree. */
+    public boolean hasSkippedRows() {
+        return hasSkippedRows;
     }
 
     /** Sets {@link #hiddenFiles} for a tree that follows the database of another program. */

@@ -70,6 +70,20 @@ public final class DatabaseRebuild {
         new DatabaseRebuild(entries, journalId, base).write(target, index, progress, false);
     }
 
+    /** Atomically replaces a base that is not in use by one without its hidden rows. */
+    public static void discard(Path base, HiddenRows hidden) throws IOException {
+        writeThroughScratch(
+                base,
+                /* isBackup= */ false,
+                scratch -> {
+                    Backups.copyWhole(base, scratch);
+                    try (SqliteStore store = SqliteStore.open(scratch)) {
+                        store.discard(hidden);
+                        return store.position().appliedIndex();
+                    }
+                });
+    }
+
     /**
      * Writes a backup, in the format of pmxcfs, as of one entry. If that is negative, it is the
      * last entry, or the state of the base if that is newer.
@@ -140,9 +154,6 @@ public final class DatabaseRebuild {
         store.load(loader);
         // The changes for the next transaction need enough memory, also beside those of a daemon.
         Tree tree = loader.load(store, new LockTable(() -> 0), 0);
-        if (!loader.isComplete()) {
-            store.discard(HiddenRows.of(store.file()));
-        }
         Replayer.Sink sink =
                 changes -> {
                     store.flush(changes);

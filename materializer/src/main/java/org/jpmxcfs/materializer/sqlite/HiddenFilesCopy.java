@@ -66,11 +66,6 @@ public record HiddenFilesCopy(Path file) {
         }
     }
 
-    /** Whether a repair has put these files into the tree of a directory. */
-    public static boolean isRepaired(HiddenRows rows, Path directory) throws StoreException {
-        return Files.exists(DatabaseFiles.beside(nameOf(rows, directory), REPAIRED));
-    }
-
     private static Path nameOf(HiddenRows rows, Path directory) throws StoreException {
         MessageDigest digest = Sha256.begin();
         SqliteConnections.read(

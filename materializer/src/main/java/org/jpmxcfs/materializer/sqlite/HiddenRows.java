@@ -80,6 +80,12 @@ public final class HiddenRows {
         return List.copyOf(files);
     }
 
+    /** Whether rows are hidden, and a later tree has none of them. */
+    public boolean areAbsentFrom(Tree later) {
+        return !(inodes.isEmpty() && files.isEmpty())
+                && inodes.stream().allMatch(inode -> later.get(inode) == null);
+    }
+
     /** The root is stored too, because a hidden row may have raised the version of the tree. */
     Changes removalAt(DatabasePosition position) {
         return new Changes(

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,8 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.HiddenFiles;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.materializer.history.DatabaseRebuild;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
@@ -265,6 +268,33 @@ class DbRepairTest {
         // then
         assertEquals(Map.of("user.cfg", "users"), files());
         assertTrue(warning().orElseThrow().contains(GUEST));
+    }
+
+    @Test
+    void shouldAdvanceABaseWhoseHiddenRowsAnEarlierVersionHasRevealed() throws Exception {
+        // given a node that has removed the empty directory, and was restarted
+        serveAsAnEarlierVersion(TWICE);
+        Path base = Files.copy(data.base(), temp.resolve("base.db"));
+        Path database = Files.copy(data.database(), temp.resolve("served.db"));
+        long last;
+        try (StoredNode node = StoredNode.open(data.path())) {
+            node.delete(GUESTS);
+            last = node.lastIndex();
+            DatabaseRebuild.run(
+                    base, database, node.journal, node.journal.id(), last, ProgressListener.NONE);
+        }
+        Files.copy(base, data.base(), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(database, data.database(), StandardCopyOption.REPLACE_EXISTING);
+
+        // when
+        try (StoredNode node = StoredNode.open(data.path())) {
+            node.dropJournalUpTo(last);
+        }
+        Files.delete(data.database());
+
+        // then
+        assertEquals(Map.of("user.cfg", "users", GUEST, "hidden"), files());
+        assertEquals(Optional.empty(), warning());
     }
 
     @Test

@@ -1,15 +1,20 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.HiddenFilesCopy;
 import org.jpmxcfs.materializer.sqlite.HiddenRows;
@@ -136,13 +141,37 @@ public final class HiddenFiles {
         }
     }
 
-    /** A rebuilt database has no hidden rows, so the base may be the last file that has them. */
+    /** A rebuilt database may lack the hidden rows, so the base may be the last file with them. */
     static void keepThoseOfBase(DataDirectory data) throws StoreException {
         if (Files.exists(data.base()) && !in(data.base(), false).isEmpty()) {
-            HiddenRows hidden = HiddenRows.of(data.base());
-            if (!HiddenFilesCopy.isRepaired(hidden, data.path())) {
-                HiddenFilesCopy.keep(hidden, data.path());
+            HiddenFilesCopy.keep(HiddenRows.of(data.base()), data.path());
+        }
+    }
+
+    /**
+     * Completes the opening of a node with hidden rows: deletes them from the base, too, and ends
+     * the warning about files that the tree has by now. The next start repeats what fails.
+     */
+    static void settle(DataDirectory data, Materializer opened) {
+        try {
+            if (!opened.hasSkippedRows() && HiddenFilesCopy.in(data.path()).isEmpty()) {
+                return;
             }
+            // If an earlier version has revealed the rows, the base needs them to reach the tree.
+            HiddenRows ofBase = HiddenRows.of(data.base());
+            if (ofBase.areAbsentFrom(opened.tree())) {
+                HiddenFilesCopy.keep(ofBase, data.path());
+                DatabaseRebuild.discard(data.base(), ofBase);
+            }
+            SharedFiles tree = new SequencedFiles(opened::tree, null);
+            for (HiddenFilesCopy copy : HiddenFilesCopy.in(data.path())) {
+                if (opened.store().file().equals(data.database())
+                        && new HiddenFilesPlan(List.of(copy), tree).moves().isEmpty()) {
+                    copy.markRepaired();
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("{}: hidden rows may stay in this file: {}", data.base(), e.getMessage());
         }
     }
 }

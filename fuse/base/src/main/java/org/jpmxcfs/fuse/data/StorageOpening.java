@@ -88,6 +88,7 @@ record StorageOpening(
             }
             JournalBase.noteIfEmpty(data, journal);
             materializer.enableRepair(data.base(), HistoryIndex.in(data.journal()), clock);
+            HiddenFiles.settle(data, materializer);
             journal.setSyncRule(materializer.syncRule());
             // Until another tree is in place, the record describes the file that it replaces.
             if (store.file().equals(data.database())) {
