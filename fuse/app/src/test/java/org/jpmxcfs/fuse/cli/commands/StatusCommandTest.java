@@ -2,7 +2,10 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -41,6 +44,20 @@ class StatusCommandTest {
 
         assertEquals(2, all.get("mounts").size());
         assertFalse(all.has("node"));
+    }
+
+    @Test
+    void shouldSayHowFarBackChangesAndRuntimeStateEachReach() throws Exception {
+        String json = "{\"node\":\"node1\",\"journal\":{\"ageSeconds\":7,\"historySeconds\":50}}";
+        NodeStatus status =
+                StatusJson.read(json.getBytes(StandardCharsets.UTF_8), NodeStatus.class);
+        StringWriter text = new StringWriter();
+
+        StatusCommand.show(status, /* asJson= */ false, new PrintWriter(text));
+
+        String shown = text.toString().replaceAll(" +", " ");
+        assertTrue(shown.contains("changes reach back 50 s"), shown);
+        assertTrue(shown.contains("runtime state reaches back 7 s"), shown);
     }
 
     private void mount(String point, String node) throws Exception {
