@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.retention;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,6 +66,7 @@ final class FullDisk {
     private final RecentGrowth growth;
     private final AtomicLong spaceRequests = new AtomicLong();
     private volatile long servedRequests; // those that came before the last finished attempt began
+    private boolean isServingObserver; // during an attempt of serve()
     private long helpedIndex = -1; // the journal's last entry when history was last deleted
     private long helpedNanos; // when that was
     private long givenUpIndex; // the entries before it are deleted as soon as Raft releases them
@@ -109,9 +109,7 @@ final class FullDisk {
             return;
         }
         DiskLimits disk = DiskLimits.of(data);
-        // A waiting change interrupts the task, and an observer could gain only the view by that.
-        boolean mayGain = !disk.isOfObserver() || Files.exists(data.view());
-        if (isRefused || (disk.isFull() && mayGain)) {
+        if (isRefused || disk.isFull()) {
             long request = spaceRequests.incrementAndGet();
             task.wake();
             Polling.await(SPACE_MADE_WITHIN, () -> servedRequests >= request || task.isStopped());
@@ -120,14 +118,20 @@ final class FullDisk {
         }
     }
 
+    /**
+     * Whether work should end for a waiting change. An observer's change delays no write of
+     * Proxmox, so it waits for the whole attempt, which may spare the observer a pause.
+     */
     boolean isSpaceAwaited() {
-        return spaceRequests.get() > servedRequests;
+        return !isServingObserver && spaceRequests.get() > servedRequests;
     }
 
     /** Runs an attempt, and then releases the changes that were waiting when it began. */
     boolean serve(BooleanSupplier attempt) {
         long requests = spaceRequests.get();
+        isServingObserver = DiskLimits.of(data).isOfObserver();
         boolean result = attempt.getAsBoolean();
+        isServingObserver = false;
         servedRequests = requests;
         return result;
     }
