@@ -51,12 +51,20 @@ final class DbRepair {
         Path real = file.toRealPath();
         for (Path name : List.of(file, real)) {
             DataDirectory data = new DataDirectory(name.getParent());
-            if (name.equals(data.database()) && Files.exists(data.lockFile())) {
+            if (name.equals(data.database()) && isOfNode(data)) {
                 return ofNode(data);
             }
         }
         rewrite(real);
         return report(file);
+    }
+
+    /** A tree that a join has put aside has a journal too, but lies inside a data directory. */
+    private static boolean isOfNode(DataDirectory data) {
+        return Files.exists(data.lockFile())
+                || (Files.exists(data.journal())
+                        && Files.notExists(
+                                new DataDirectory(data.path().resolve("..")).lockFile()));
     }
 
     Report ofNode(DataDirectory data) throws IOException {
