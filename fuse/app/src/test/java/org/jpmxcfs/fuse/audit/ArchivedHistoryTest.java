@@ -415,11 +415,12 @@ class ArchivedHistoryTest {
         archiveAndDropJournal();
         String recent = cluster.usePassword();
         cluster.requestRedaction(recent);
-        Files.createFile(cluster.data().archive().records().resolve("stray"));
+        Path unreadable = cluster.data().archive().records().resolve("20000101-0000.cq4");
+        Files.createDirectory(unreadable);
 
         cluster.carryOutRedactions();
 
-        Files.delete(cluster.data().archive().records().resolve("stray"));
+        Files.delete(unreadable);
         assertFalse(StoredTexts.in(cluster.data().journal()).contains(recent));
         assertTrue(cluster.node().archive.editing().lacksRedaction("r1"));
     }
