@@ -47,6 +47,11 @@ public record HiddenFilesCopy(Path file) {
         return found.stream().sorted().map(HiddenFilesCopy::new).toList();
     }
 
+    /** Whether a file is such a copy, before or after its repair. */
+    public static boolean isOne(Path file) {
+        return file.getFileName().toString().startsWith(PREFIX);
+    }
+
     /** Writes the copy, unless it exists or no file is hidden. It is durable when this returns. */
     public static void keep(HiddenRows rows, Path directory) throws StoreException {
         if (rows.files().isEmpty()) {

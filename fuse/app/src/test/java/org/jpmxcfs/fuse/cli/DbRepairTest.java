@@ -298,6 +298,16 @@ class DbRepairTest {
     }
 
     @Test
+    void shouldListTheCopyOfHiddenFilesAmongThoseThatARedactionNames() throws Exception {
+        serveAsAnEarlierVersion(TWICE);
+        files();
+
+        Path copy = HiddenFilesCopy.in(data.path()).getFirst().file();
+
+        assertTrue(data.keptCopies().contains(copy));
+    }
+
+    @Test
     void shouldWriteNoFileTwiceIfAnInterruptedRepairIsRepeated() throws Exception {
         // given a repair that has ended before its last step
         serveAsAnEarlierVersion(TWICE + ", (30,99,8,'key','secret')");

@@ -17,6 +17,7 @@ import org.jpmxcfs.log.chronicle.JournalFiles;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.sqlite.HiddenFilesCopy;
 
 /** The directory where a node keeps its state: the one place that knows the names of its files. */
 public record DataDirectory(Path path) {
@@ -310,7 +311,9 @@ public record DataDirectory(Path path) {
         return path.resolve("history-limits");
     }
 
-    /** Dated copies of trees and journals, and stray files: they are kept as they were found. */
+    /**
+     * Dated copies of trees and journals, hidden and stray files: they are kept as they were found.
+     */
     public List<Path> keptCopies() throws IOException {
         List<Path> kept = new ArrayList<>(JournalFiles.keptIn(journal()));
         kept.addAll(JournalFiles.keptIn(archive().records()));
@@ -318,7 +321,10 @@ public record DataDirectory(Path path) {
         for (Path directory : List.of(path, journal(), archive().directory())) {
             if (Files.isDirectory(directory)) {
                 try (Stream<Path> files = Files.list(directory)) {
-                    files.filter(file -> DatedCopy.isOne(file) || file.equals(stray()))
+                    files.filter(file ->
+                                    DatedCopy.isOne(file)
+                                            || HiddenFilesCopy.isOne(file)
+                                            || file.equals(stray()))
                             .forEach(kept::add);
                 }
             }
