@@ -34,7 +34,7 @@ final class SyncDeadlines {
     /** A series of slow syncs of directories ends after this time without one. */
     static final long SERIES_GAP_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** What a sync of a directory gets once its series has used the limit. */
+    /** The limit of a directory's sync, including its time in the queue, after its series. */
     static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** What a sync has locked. */
@@ -123,7 +123,8 @@ final class SyncDeadlines {
         }
         long now = nanoClock.getAsLong();
         long restOfSeries =
-                Math.max(sync.seriesNanos + LIMIT_NANOS - now, sync.startNanos + BRIEF_NANOS - now);
+                Math.max(
+                        sync.seriesNanos + LIMIT_NANOS - now, sync.calledNanos + BRIEF_NANOS - now);
         return Math.min(sync.calledNanos + LIMIT_NANOS - now, restOfSeries);
     }
 
@@ -144,7 +145,7 @@ final class SyncDeadlines {
                 sync.startNanos - sync.seriesNanos < LIMIT_NANOS
                         && now - sync.seriesNanos >= LIMIT_NANOS;
         if (sync.locked == Locked.DIRECTORY
-                && (now - sync.startNanos >= SLOW_NANOS || hasUsedUpSeries)) {
+                && (now - sync.calledNanos >= SLOW_NANOS || hasUsedUpSeries)) {
             series = new Period(sync.seriesNanos, now);
         }
         noteAnswer(sync.thread, now);

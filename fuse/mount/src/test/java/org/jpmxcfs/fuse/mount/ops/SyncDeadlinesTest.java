@@ -120,6 +120,31 @@ final class SyncDeadlinesTest {
     }
 
     @Test
+    void shouldDelayEachCallOnlyBrieflyAfterASeriesHoweverManyProgramsSync() {
+        assertEquals(20_000, run(1, DIRECTORY, 45_000));
+
+        for (int call = 0; call < 6; call++) {
+            long heldMillis = 0;
+            for (int thread = 1; thread <= 5; thread++) {
+                heldMillis += run(thread, DIRECTORY, 45_000);
+            }
+            assertTrue(heldMillis <= 500, "held for " + heldMillis);
+        }
+    }
+
+    @Test
+    void shouldCountAQueueOfQuickSyncsOfADirectoryAsSlow() {
+        long heldMillis = 0;
+        for (int round = 0; round < 2; round++) {
+            for (int thread = 1; thread <= 4; thread++) {
+                heldMillis += run(thread, DIRECTORY, 4_000);
+            }
+        }
+
+        assertTrue(heldMillis <= 25_000, "held for " + heldMillis);
+    }
+
+    @Test
     void shouldNotLimitASeriesOfSyncsThatDelayEachCallOnlyALittle() {
         for (int round = 0; round < 50; round++) {
             assertEquals(3_000, run(1, DIRECTORY, 3_000));
