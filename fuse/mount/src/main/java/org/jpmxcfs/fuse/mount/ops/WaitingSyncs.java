@@ -2,8 +2,8 @@ package org.jpmxcfs.fuse.mount.ops;
 
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -27,7 +27,7 @@ public final class WaitingSyncs {
     private final Runnable beforeWait;
     private final LongSupplier nanoClock;
     private final SyncDeadlines deadlines;
-    private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<CountDownLatch> waiting = ConcurrentHashMap.newKeySet();
 
     WaitingSyncs(Sequencer sequencer, Runnable beforeWait, LongSupplier nanoClock) {
         this.sequencer = sequencer;
@@ -71,7 +71,7 @@ public final class WaitingSyncs {
     }
 
     private int await(Caller caller, Locked locked, long queuedNanos, BooleanSupplier isSignalled) {
-        CompletableFuture<Void> end = new CompletableFuture<>();
+        CountDownLatch end = new CountDownLatch(1);
         synchronized (this) {
             if (waiting.size() >= COUNT_MAX) {
                 return -Errnos.EBUSY;
@@ -93,7 +93,7 @@ public final class WaitingSyncs {
         } finally {
             deadlines.end(sync, result == 0);
             waiting.remove(end);
-            end.complete(null);
+            end.countDown();
         }
     }
 
@@ -107,6 +107,12 @@ public final class WaitingSyncs {
 
     /** Returns when the syncs that wait now have ended. It does not wait for later ones. */
     public void awaitPresentOnes() {
-        List.copyOf(waiting).forEach(CompletableFuture::join);
+        try {
+            for (CountDownLatch end : List.copyOf(waiting)) {
+                end.await();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
