@@ -455,6 +455,28 @@ class DbCommandTest {
         assertFalse(Files.exists(node.resolve("config.db.editing")));
     }
 
+    @Test
+    void shouldKeepAnEditThatHidesAFileSoThatItCanBeRepairedAndImported() throws Exception {
+        // given
+        Prerequisites.requireProgram("sqlite3", "sqlite3");
+        Path node = dir.resolve("node");
+        makeNode(node);
+        Path orphaning = editor("sqlite3 \"$1\" \"UPDATE tree SET parent = 99 WHERE name = 'a'\"");
+
+        // when
+        CommandRun refused = edit(node, orphaning);
+        String kept = refused.err().replaceFirst("(?s)jpmxcfs: (\\S+) has duplicate.*", "$1");
+        CommandRun repair = CommandRun.of("db", "repair", kept, "--yes");
+        CommandRun done =
+                CommandRun.of(
+                        "db", "import", "--accept-edits", "--data-dir", node.toString(), kept);
+
+        // then
+        assertEquals(1, refused.status());
+        assertTrue(repair.out().contains("priv/lost+found"), repair.out() + repair.err());
+        assertEquals(0, done.status(), done.err());
+    }
+
     private static void makeNode(Path node) throws Exception {
         try (StoredNode stored = StoredNode.open(node)) {
             stored.create("a");

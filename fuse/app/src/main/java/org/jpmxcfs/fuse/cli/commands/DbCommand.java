@@ -40,6 +40,7 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.sqlite.Backups;
@@ -367,18 +368,25 @@ public final class DbCommand extends CommandGroup {
             StoppedNode.open(data, out()::println).close();
             Backups.exportTo(data.database(), copy);
             openEditor(editor, copy);
-            Optional<String> refusal =
-                    HiddenFiles.describe(
-                            copy,
-                            HiddenFiles.in(copy, true),
-                            "nothing was imported: repeat the edit, and also delete or move these rows");
-            if (refusal.isPresent()) {
-                throw new UserException(refusal.get());
-            }
+            keepIfRefused(copy);
             takeOver(data, copy, out());
         } finally {
             Backups.discard(copy);
         }
+    }
+
+    /** Refuses an edit that hides files, and keeps it, so that the work is not lost. */
+    private static void keepIfRefused(Path edited) throws IOException {
+        List<SkippedFile> hidden = HiddenFiles.in(edited, true);
+        if (hidden.isEmpty()) {
+            return;
+        }
+        Path kept = DatedCopy.nameOf(edited, Instant.now());
+        Backups.copyWhole(edited, kept);
+        String remedy =
+                "nothing was imported: delete these rows with sqlite3 or run 'jpmxcfs db repair %1$s', then run 'jpmxcfs db import --accept-edits --data-dir %2$s %1$s'"
+                        .formatted(ShellWord.of(kept), ShellWord.of(edited.getParent()));
+        throw new UserException(HiddenFiles.describe(kept, hidden, remedy).orElseThrow());
     }
 
     private static void openEditor(String editor, Path copy) throws UserException {
