@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.view;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,9 @@ public final class ViewKeeper implements AutoCloseable {
     private static final long BUSY_ENTRIES = 1_000;
 
     private static final int BUSY_RESTS = 9;
+
+    /** Of one round. On a low disk, retention deletes several segments in quick succession. */
+    private static final int ATTEMPTS_MAX = 8;
 
     /**
      * The result of a round.
@@ -174,13 +178,7 @@ public final class ViewKeeper implements AutoCloseable {
                 return QUIET_NANOS;
             }
             lag = Optional.of(new Lag(lag.map(Lag::sinceNanos).orElse(startNanos), last));
-            try {
-                runRound(last);
-            } catch (IOException | RuntimeException outdated) {
-                // Retention or a snapshot has taken away what was open, or the file was damaged.
-                LOG.debug("the view is opened again", outdated);
-                runRound(last);
-            }
+            runRoundWithRetries(last);
         } catch (IOException | RuntimeException e) {
             newest = new Round(question, 0, 0, FailureText.of(e));
             throw e;
@@ -197,6 +195,27 @@ public final class ViewKeeper implements AutoCloseable {
         updater.trySubscribe();
         boolean isQuiet = newest.storedIndex() == storedBefore;
         return Math.max(isQuiet ? QUIET_NANOS : LOOK_NANOS, restNanos);
+    }
+
+    /** Retries once, and more often if a segment was deleted during the round. */
+    private void runRoundWithRetries(long last) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                runRound(last);
+                return;
+            } catch (IOException | RuntimeException outdated) {
+                if (attempt >= (isOfMissingFile(outdated) ? ATTEMPTS_MAX : 2)) {
+                    throw outdated;
+                }
+                // Retention or a snapshot has taken away what was open, or the file was damaged.
+                LOG.debug("the view is opened again", outdated);
+            }
+        }
+    }
+
+    private static boolean isOfMissingFile(Throwable failure) {
+        return failure instanceof NoSuchFileException
+                || (failure.getCause() != null && isOfMissingFile(failure.getCause()));
     }
 
     private boolean mayWait() {
