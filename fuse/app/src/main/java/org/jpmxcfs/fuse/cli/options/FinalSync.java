@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cli.options;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -47,8 +48,11 @@ public final class FinalSync implements IExecutionStrategy {
         CommandLine command = parsed.commandSpec().commandLine();
         for (Path point : changed) {
             command.getOut().flush();
+            String remedy =
+                    "do not repeat the command, but see 'jpmxcfs health', and run 'sync %s' until that succeeds"
+                            .formatted(ShellWord.of(point.resolve(SYNCED_FILE).toString()));
             try {
-                sync(point.resolve(SYNCED_FILE), command);
+                sync(point, command.getErr(), remedy);
             } catch (UserException unsynced) {
                 throw new ExecutionException(command, unsynced.getMessage(), unsynced);
             }
@@ -56,22 +60,20 @@ public final class FinalSync implements IExecutionStrategy {
         return status;
     }
 
-    private static void sync(Path file, CommandLine command) throws UserException {
+    /** Syncs a mount now, for a command whose next step must not outlive its changes. */
+    public static void sync(Path point, PrintWriter err, String remedy) throws UserException {
         CountDownLatch end = new CountDownLatch(1);
-        ProgressLine progress = ProgressLine.on(command.getErr(), "syncing");
+        ProgressLine progress = ProgressLine.on(err, "syncing");
         Thread display = DaemonThreads.create("progress", () -> showUntil(end, progress));
         display.start();
-        try (FileChannel channel = FileChannel.open(file)) {
+        try (FileChannel channel = FileChannel.open(point.resolve(SYNCED_FILE))) {
             channel.force(true);
         } catch (NoSuchFileException _) {
             // The command has stopped the daemon, which syncs as it stops.
         } catch (IOException e) {
             throw new UserException(
-                    "%s: the change is made, but not yet safe from a power failure (%s); do not repeat the command, but see 'jpmxcfs health', and run 'sync %s' until that succeeds"
-                            .formatted(
-                                    file.getParent(),
-                                    FailureText.of(e),
-                                    ShellWord.of(file.toString())),
+                    "%s: the change is made, but not yet safe from a power failure (%s); %s"
+                            .formatted(point, FailureText.of(e), remedy),
                     e);
         } finally {
             end.countDown();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jpmxcfs.fuse.cli.options.FinalSync;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MachineNodeOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
@@ -153,6 +154,10 @@ final class NodeRenameCommand extends PrintingCommand {
             services.stop(ServiceUnit.HA);
             if (shared.isPresent()) {
                 rename.changeSharedTree(shared.get());
+                FinalSync.sync(
+                        DataDirLock.mountPoint(data).orElseThrow(),
+                        err,
+                        "see 'jpmxcfs health', then run this again to finish the renaming");
             }
             if (shared.isPresent() && !isOwnEngine) {
                 // This node makes all load corosync.conf, so it must not stop before.
