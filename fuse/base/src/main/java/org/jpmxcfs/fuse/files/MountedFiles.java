@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.UserException;
 
@@ -25,7 +26,7 @@ import org.jpmxcfs.log.util.UserException;
  * Files of the tree as any program reaches them, through the mount. Nothing can be changed for a
  * moment after a cluster has lost its leader: these wait for the next one. No change is synced.
  *
- * @param afterChange runs after each change
+ * @param afterChange runs after each change, except that of a lock
  */
 public record MountedFiles(Path mountPoint, Runnable afterChange) implements SharedFiles {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -104,6 +105,7 @@ public record MountedFiles(Path mountPoint, Runnable afterChange) implements Sha
     @Override
     public void replace(String path, byte[] content) throws IOException {
         patiently(() -> replaceNow(path, content));
+        changed(path);
     }
 
     private Path replaceNow(String path, byte[] content) throws IOException {
@@ -120,6 +122,7 @@ public record MountedFiles(Path mountPoint, Runnable afterChange) implements Sha
     public boolean makeDirectory(String path) throws IOException {
         try {
             patiently(() -> Files.createDirectory(file(path)));
+            changed(path);
             return true;
         } catch (FileAlreadyExistsException there) {
             return false;
@@ -128,13 +131,18 @@ public record MountedFiles(Path mountPoint, Runnable afterChange) implements Sha
 
     @Override
     public boolean delete(String path) throws IOException {
-        return patiently(() -> Files.deleteIfExists(file(path)));
+        boolean isDeleted = patiently(() -> Files.deleteIfExists(file(path)));
+        if (isDeleted) {
+            changed(path);
+        }
+        return isDeleted;
     }
 
     @Override
     public boolean move(String from, String to) throws IOException {
         try {
             patiently(() -> Files.move(file(from), file(to), StandardCopyOption.ATOMIC_MOVE));
+            changed(to);
             return true;
         } catch (NoSuchFileException missing) {
             return false;
@@ -150,15 +158,19 @@ public record MountedFiles(Path mountPoint, Runnable afterChange) implements Sha
         }
     }
 
+    private void changed(String path) {
+        if (!TreePaths.isWithin(path, TreePaths.LOCKS)) {
+            afterChange.run();
+        }
+    }
+
     /** Tries it again until the cluster takes changes, for 10 s at most. */
     private <T> T patiently(Access<T> access) throws IOException {
         long end = System.nanoTime() + PATIENCE_NANOS;
         boolean wasQuorate = false;
         while (true) {
             try {
-                T result = access.make();
-                afterChange.run();
-                return result;
+                return access.make();
             } catch (AccessDeniedException denied) {
                 boolean isQuorate = isQuorate();
                 if (wasQuorate && isQuorate || System.nanoTime() - end > 0) {

@@ -491,13 +491,17 @@ public record LiveMount(Path point, NodeStatus status) {
     }
 
     /**
-     * Removes members of its cluster through this mount. No sync follows: the members sync their
-     * list by themselves, and a node that has removed itself has no quorum.
+     * The files for a change of the members or the engine, which the nodes sync by themselves. No
+     * {@link FinalSync} follows: this node may have no quorum by then.
      */
+    public SharedFiles membershipFiles() throws UserException {
+        return files(new MountedFiles(point));
+    }
+
+    /** Removes members of its cluster through this mount. */
     public MemberRemoval memberRemoval() throws UserException {
         return new MemberRemoval(
-                new MembershipFile(files(new MountedFiles(point))),
-                () -> at(point).status().order());
+                new MembershipFile(membershipFiles()), () -> at(point).status().order());
     }
 
     public DataDirectory data() {

@@ -120,7 +120,7 @@ final class SwitchEngineCommand extends PrintingCommand {
                     .raftWarning()
                     .ifPresent(warning -> err.println("warning: " + warning));
         }
-        MembershipFile membership = new MembershipFile(mount.files());
+        MembershipFile membership = new MembershipFile(mount.membershipFiles());
         Map<String, String> others = removedFirst(mount, membership.read());
         if (!dryRun) {
             confirm(others.keySet());
@@ -167,7 +167,7 @@ final class SwitchEngineCommand extends PrintingCommand {
     /** Asks all nodes, shows the plan, and lets the cluster decide if it can. */
     private Plan decide(LiveMount mount, Interruption interruption, boolean isCheck)
             throws IOException {
-        SharedFiles files = mount.files();
+        SharedFiles files = mount.membershipFiles();
         OrderStatus.Cluster cluster = mount.status().order().cluster();
         String self = mount.status().daemon().node();
         if (target == Engine.NETTY && !isCheck) {
