@@ -29,6 +29,9 @@ public record DiskLimits(
     /** Enough for the changes in flight, and for a transaction of the database. */
     private static final long WORKING_BYTES = 8L << 20;
 
+    /** See {@link #ownBytes}. */
+    private static final long OBSERVER_FLOOR_BYTES = 32L << 20;
+
     private static final long RESERVE_BYTES_MAX = 512L << 20;
     private static final int RESERVE_PART = 10;
 
@@ -115,13 +118,32 @@ public record DiskLimits(
         return Math.max(0, freeBytes - (reserveBytes() + fullBytes()) / 2);
     }
 
+    /**
+     * What archive and base may take for a while, to free more. An observer leaves pmxcfs enough to
+     * write its whole database.
+     */
+    public long ownBytes() {
+        return isOfObserver()
+                ? Math.max(0, freeBytes - OBSERVER_FLOOR_BYTES - databaseBytes)
+                : freeBytes;
+    }
+
     /** Whether the two copies fit that a replay into a base writes. */
     public boolean hasSpaceToAdvanceBase() {
-        return freeBytes > 2 * databaseBytes + WORKING_BYTES;
+        return ownBytes() > replayBytes();
+    }
+
+    /** Whether a limit can be applied to the archive, whose first tree is advanced like a base. */
+    public boolean hasSpaceToTrimArchive() {
+        return freeBytes > replayBytes();
+    }
+
+    private long replayBytes() {
+        return 2 * databaseBytes + WORKING_BYTES;
     }
 
     /** Whether a copy of the database fits without filling the disk for other programs. */
     public boolean hasSpaceForBase() {
-        return freeBytes > databaseBytes + WORKING_BYTES / 8;
+        return ownBytes() > databaseBytes + WORKING_BYTES / 8;
     }
 }

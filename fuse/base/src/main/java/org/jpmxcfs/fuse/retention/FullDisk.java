@@ -155,7 +155,8 @@ final class FullDisk {
             return discardGivenUp();
         }
         DiskLimits disk = DiskLimits.of(data);
-        if (isFull || disk.isLow() || refusedBytes > 0) {
+        boolean mayTakeSpace = !disk.isOfObserver() || disk.ownBytes() > 0;
+        if (mayTakeSpace && (isFull || disk.isLow() || refusedBytes > 0)) {
             endLargeSegment(disk);
         }
         if (disk.isOfObserver()) {

@@ -79,7 +79,7 @@ final class LowDisk {
     }
 
     /**
-     * Returns a test of whether the archive may write more. It may take half of the free space, and
+     * Returns a test of whether the archive may write more. It may take half of the {@linkplain DiskLimits#ownBytes space}, and
      * on a low disk no more until the journal has freed some. So it neither starves nor fills the
      * disk.
      */
@@ -92,10 +92,10 @@ final class LowDisk {
         long takenBytes = Math.max(0, archive.diskBytes() - archiveBytes);
         boolean mayWriteTree = archive.state().isEmpty() || archive.filling().isUrgent();
         long treeBytes = mayWriteTree ? disk.databaseBytes() : 0;
-        if (disk.freeBytes() - takenBytes <= UNTOUCHED_BYTES + treeBytes) {
+        if (disk.ownBytes() - takenBytes <= UNTOUCHED_BYTES + treeBytes) {
             return () -> false;
         }
-        long leftBytes = (disk.freeBytes() + takenBytes) / 2;
-        return () -> DiskLimits.of(data).freeBytes() > leftBytes;
+        long leftBytes = (disk.ownBytes() + takenBytes) / 2;
+        return () -> DiskLimits.of(data).ownBytes() > leftBytes;
     }
 }

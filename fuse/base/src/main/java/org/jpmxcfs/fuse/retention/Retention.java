@@ -256,7 +256,7 @@ public final class Retention implements BackgroundSync, AutoCloseable {
     /** Returns whether it has deleted segments of the archive. */
     private boolean dropOldestArchived(RetentionPlan plan) {
         Optional<JournalStat> records = archive.state().map(Archive.State::records);
-        if (records.isEmpty() || !DiskLimits.of(data).hasSpaceToAdvanceBase()) {
+        if (records.isEmpty() || !DiskLimits.of(data).hasSpaceToTrimArchive()) {
             return false;
         }
         long wanted = plan.firstWantedRecord(records.get());

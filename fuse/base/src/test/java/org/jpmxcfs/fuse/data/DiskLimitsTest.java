@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -27,6 +28,20 @@ class DiskLimitsTest {
         assertTrue(limits.isFull());
         assertTrue(limits.reserveBytes() > freeBytes);
         assertEquals(0, limits.derivedBytesMax());
+    }
+
+    @Test
+    void shouldLeavePmxcfsAFloorWhenAnObserverWritesABase() {
+        assertFalse(ofObserver(48 * MIB).hasSpaceForBase());
+        assertTrue(ofObserver(50 * MIB).hasSpaceForBase());
+        assertFalse(ofObserver(63 * MIB).hasSpaceToAdvanceBase());
+        assertTrue(ofObserver(65 * MIB).hasSpaceToAdvanceBase());
+        assertTrue(ofObserver(25 * MIB).hasSpaceToTrimArchive());
+    }
+
+    private static DiskLimits ofObserver(long freeBytes) {
+        return new DiskLimits(
+                400 * MIB, freeBytes, freeBytes, 8 * MIB, DiskLimits.LEFT_TO_PMXCFS_BYTES);
     }
 
     @Test

@@ -73,15 +73,16 @@ class ScarceSpaceTest {
     @ValueSource(booleans = {false, true})
     void shouldArchiveAlthoughTheJournalHasTakenNearlyAllSpace(boolean isObserver)
             throws IOException {
-        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 80);
                 StoredNode node = StoredNode.open(disk.path())) {
             DiskLimits.setObserver(node.data(), isObserver);
             grantAmidStatus(node, 12);
-            disk.fillExcept(4 << 20);
+            long freeBytes = (isObserver ? 37 : 4) << 20;
+            disk.fillExcept(freeBytes);
 
             assertTrue(retention(node).drop());
 
-            assertTrue(DiskSpace.freeBytes(disk.path()) > 6 << 20);
+            assertTrue(DiskSpace.freeBytes(disk.path()) > freeBytes + (2 << 20));
             assertTrue(hasGrant(node));
         }
     }
@@ -102,6 +103,22 @@ class ScarceSpaceTest {
 
             assertTrue(DiskSpace.freeBytes(disk.path()) > DiskLimits.LEFT_TO_PMXCFS_BYTES);
             assertTrue(hasGrant(node));
+        }
+    }
+
+    @Test
+    void shouldTakeNoneOfTheLastSpaceFromPmxcfs() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path())) {
+            DiskLimits.setObserver(node.data(), true);
+            grantAmidStatus(node, 6);
+            disk.fillExcept(20 << 20);
+            Retention retention = retention(node);
+
+            assertFalse(retention.drop());
+            assertFalse(retention.advanceArchive());
+
+            assertEquals(Optional.empty(), node.archive.state());
         }
     }
 
