@@ -91,6 +91,11 @@ public record DiskLimits(
         return freeBytes < fullBytes();
     }
 
+    /** Whether other programs have so little space that none is kept for other nodes. */
+    public boolean isNearlyFull() {
+        return usableBytes < fullBytes() + databaseBytes;
+    }
+
     public boolean isOfObserver() {
         return foreignBytes > 0;
     }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.retention;
 
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -10,7 +11,14 @@ import java.util.function.LongUnaryOperator;
  *     must keep
  * @param withholdUpTo stops sending the entries up to an index, which the stored database holds,
  *     and returns whether that is in force; it may take a further call
+ * @param sharedIndex the last entry that all of them are known to have, also the absent ones
  */
-public record JournalPeers(LongUnaryOperator keptFrom, LongPredicate withholdUpTo) {
+public record JournalPeers(
+        LongUnaryOperator keptFrom, LongPredicate withholdUpTo, LongSupplier sharedIndex) {
     public static final JournalPeers NONE = new JournalPeers(index -> index, _ -> true);
+
+    /** Peers that lack no entry. */
+    public JournalPeers(LongUnaryOperator keptFrom, LongPredicate withholdUpTo) {
+        this(keptFrom, withholdUpTo, () -> Long.MAX_VALUE);
+    }
 }

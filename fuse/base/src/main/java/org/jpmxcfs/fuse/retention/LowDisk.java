@@ -23,6 +23,9 @@ final class LowDisk {
     /** Archiving leaves this much, so that it never takes the journal's released reserve. */
     private static final long UNTOUCHED_BYTES = 2 << 20;
 
+    /** A returning member is sent this much more than the tree, however long that takes. */
+    private static final long CATCH_UP_BYTES = 16 << 20;
+
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final DataDirectory data;
@@ -64,6 +67,24 @@ final class LowDisk {
             leftBytes -= segments.get(first++).diskBytes();
         }
         return Math.max(stat.firstIndex(), segments.get(first).firstIndex());
+    }
+
+    /**
+     * The last entry that is not kept for other members, which have those up to an index. A member
+     * that lacks a deleted entry gets a snapshot, and its history has a gap.
+     */
+    long lastUnneeded(JournalStat stat, long sharedIndex) {
+        DiskLimits disk = DiskLimits.of(data);
+        if (disk.isNearlyFull()) {
+            return stat.lastIndex();
+        }
+        List<SegmentStat> segments = stat.segments();
+        int first = segments.size();
+        long bytes = 0;
+        while (first > 0 && bytes < disk.databaseBytes() + CATCH_UP_BYTES) {
+            bytes += segments.get(--first).diskBytes();
+        }
+        return Math.max(sharedIndex, segments.get(first).firstIndex() - 1);
     }
 
     /**

@@ -26,9 +26,9 @@ record RetentionPlan(
         return Math.max(firstInLimits(), firstAffordable);
     }
 
-    /** The first entry to keep now. Only the limits delete what the archive lacks. */
-    long firstKept(long archivedIndex) {
-        return Math.max(firstInLimits(), Math.min(firstAffordable, archivedIndex + 1));
+    /** The first entry to keep now. Only the limits delete entries after a dispensable one. */
+    long firstKept(long dispensableIndex) {
+        return Math.max(firstInLimits(), Math.min(firstAffordable, dispensableIndex + 1));
     }
 
     private long firstInLimits() {

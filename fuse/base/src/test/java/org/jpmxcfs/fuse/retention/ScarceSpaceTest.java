@@ -123,6 +123,43 @@ class ScarceSpaceTest {
     }
 
     @Test
+    void shouldKeepWhatAnAbsentMemberLacksUntilTheDiskIsNearlyFull() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path())) {
+            grantAmidStatus(node, 1);
+            long shared = node.lastIndex();
+            rewrite(node, STATUS, 8);
+            Retention retention = retention(node, LIMITS, peersAt(shared));
+
+            disk.fillExcept(12 << 20);
+            retention.drop();
+            assertTrue(node.journal.firstIndex() <= shared + 1);
+
+            disk.fillExcept(6 << 20);
+            assertTrue(retention.drop());
+            assertTrue(node.journal.firstIndex() > shared + 1);
+        }
+    }
+
+    @Test
+    void shouldKeepOnlyAsMuchForAnAbsentMemberAsItWouldBeSent() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 64);
+                StoredNode node = StoredNode.open(disk.path())) {
+            grantAmidStatus(node, 22);
+            disk.fillExcept(10 << 20);
+
+            assertTrue(retention(node, LIMITS, peersAt(0)).drop());
+
+            long bytes = node.journal.stat().diskBytes();
+            assertTrue(bytes > 16 << 20 && bytes < 19 << 20, bytes + " B");
+        }
+    }
+
+    private static JournalPeers peersAt(long sharedIndex) {
+        return new JournalPeers(index -> index, _ -> true, () -> sharedIndex);
+    }
+
+    @Test
     void shouldKeepWhatCannotBeArchivedWhileNoWriteLacksSpace() throws IOException {
         try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
                 StoredNode node = StoredNode.open(disk.path())) {

@@ -334,7 +334,8 @@ final class NodeStorage extends NodePart {
         JournalPeers peers =
                 new JournalPeers(
                         index -> engine.ordering().keptFrom(index),
-                        index -> engine.ordering().withholdUpTo(index));
+                        index -> engine.ordering().withholdUpTo(index),
+                        () -> engine.ordering().sharedIndex());
         retention =
                 new Retention(
                                 config.storage().history().on(config.data()),

@@ -88,6 +88,11 @@ public interface Ordering extends BackgroundSync, AutoCloseable {
         return index;
     }
 
+    /** The last entry that no node will fetch from this one, not even after an absence. */
+    default long sharedIndex() {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * Stops sending other nodes the entries up to an index, which the stored database holds.
      * Returns whether that is in force; it may take a further call.

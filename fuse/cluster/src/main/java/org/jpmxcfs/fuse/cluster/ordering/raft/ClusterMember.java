@@ -306,6 +306,17 @@ public final class ClusterMember extends ClusterOrdering {
         return Math.min(index, stored.marks().mark().index() + 1);
     }
 
+    /** A follower keeps entries, too: it may lead when a member returns. */
+    @Override
+    public long sharedIndex() {
+        return exchange.reports()
+                .appliedByAll(
+                        sequencer.status().members().stream()
+                                .map(Member::id)
+                                .filter(id -> id != identity.link().nodeId())
+                                .toList());
+    }
+
     @Override
     public boolean withholdUpTo(long index) {
         sequencer.withholdUpTo(index);

@@ -104,6 +104,14 @@ final class MemberReports {
         aheadMillis.remove(member);
     }
 
+    /** The last entry that all these members have reported as applied; 0 if one has not reported. */
+    long appliedByAll(List<Integer> members) {
+        return members.stream()
+                .mapToLong(member -> of(member).map(MemberReport::appliedIndex).orElse(0L))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     Optional<MemberReport> of(int member) {
         return Optional.ofNullable(byNode.get(member));
     }

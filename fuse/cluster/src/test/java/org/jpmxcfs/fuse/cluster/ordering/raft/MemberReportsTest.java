@@ -32,6 +32,19 @@ class MemberReportsTest {
     }
 
     @Test
+    void shouldRememberWhatAnAbsentMemberHasApplied() {
+        MemberReports reports = new MemberReports();
+        reports.receive(2, "n2", "{\"appliedIndex\": 90}".getBytes(UTF_8));
+        reports.receive(3, "n3", "{\"appliedIndex\": 40}".getBytes(UTF_8));
+
+        reports.linkChanged(3, false);
+
+        assertEquals(40, reports.appliedByAll(List.of(2, 3)));
+        assertEquals(0, reports.appliedByAll(List.of(2, 4)));
+        assertEquals(Long.MAX_VALUE, reports.appliedByAll(List.of()));
+    }
+
+    @Test
     void shouldWarnOnceOfAClockThatIsBehind() {
         // given
         MemberReports reports = new MemberReports();
