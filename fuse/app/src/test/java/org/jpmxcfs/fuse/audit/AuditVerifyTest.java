@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -61,6 +62,31 @@ class AuditVerifyTest {
                 right::toString);
         assertEquals(1, wrong.status(), wrong::toString);
         assertTrue(wrong.err().contains("was rewritten"), wrong::toString);
+    }
+
+    @Test
+    void shouldHashAndLogEntriesThatAreAboutToBeDeleted() throws IOException {
+        try (StoredNode node = StoredNode.open(dir);
+                AuditTrail trail = AuditTrailTest.trail(node, entries)) {
+            // given
+            trail.run();
+            node.write("file", "text");
+            node.journal.sync(node.lastIndex());
+            node.archiveAll();
+            assertFalse(trail.requestHashes(node.lastIndex()));
+
+            // when
+            String logged;
+            try (Logged log = Logged.withInfoBy(AuditTrail.class)) {
+                trail.run();
+                logged = String.join("\n", log.messages());
+            }
+
+            // then
+            assertTrue(trail.requestHashes(node.lastIndex()));
+            assertTrue(logged.contains("the hash of entry " + node.lastIndex() + " is"), logged);
+            assertTrue(logged.contains("the hash of the archive is"), logged);
+        }
     }
 
     @Test

@@ -104,6 +104,8 @@ public final class AuditTrail implements TreeListener, BackgroundSync, AutoClose
     private Redactions redactions; // null before the start
     private volatile TextRemoval removedTexts = new TextRemoval(List.of()); // never added to
     private volatile Node node; // null before the start
+    private volatile long requestedIndex; // see requestHashes
+    private volatile long servedIndex; // the last request that was carried out
 
     /**
      * Prepares the trail of a node.
@@ -179,11 +181,22 @@ public final class AuditTrail implements TreeListener, BackgroundSync, AutoClose
 
     private long advanceAll() throws IOException {
         try {
-            if (chain == null || isOver(advancedNanos, ADVANCE_NANOS, System.nanoTime())) {
+            long requested = requestedIndex;
+            boolean isRequested = requested != servedIndex;
+            if (chain == null
+                    || isRequested
+                    || isOver(advancedNanos, ADVANCE_NANOS, System.nanoTime())) {
                 advance();
+            }
+            boolean isCovered = isRequested && chain.head().index() >= requested;
+            if (isCovered) {
+                loggedNanos = null;
             }
             // First, because a removal may fail for a long time.
             exchange(node.entries(), System.nanoTime());
+            if (isCovered) {
+                servedIndex = requested;
+            }
             if (!redact()) {
                 return RETRY_NANOS; // the present segment has to end first
             }
@@ -339,6 +352,19 @@ public final class AuditTrail implements TreeListener, BackgroundSync, AutoClose
     }
 
     // --- chain ----------------------------------------------------------------------------------
+
+    /**
+     * Asks for the chain to cover the entries up to an index, and for the hashes of journal and
+     * archive to be published and logged. Returns at once, whether that is done or the trail is
+     * failing. Any thread.
+     */
+    public boolean requestHashes(long index) {
+        if (requestedIndex != index) {
+            requestedIndex = index;
+            task.wake();
+        }
+        return servedIndex == index || !trouble().isEmpty();
+    }
 
     /** Adds the entries that are final and on stable storage to the chain. */
     void advance() throws IOException {

@@ -1,8 +1,10 @@
 package org.jpmxcfs.fuse.retention;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -10,6 +12,7 @@ import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+import org.jpmxcfs.log.util.Polling;
 
 /**
  * Decides how journal and archive give space back when the disk {@linkplain DiskLimits#isLow is
@@ -28,6 +31,9 @@ final class LowDisk {
 
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The audit trail normally needs less, so that one attempt frees the space. */
+    private static final Duration AUDITED_WITHIN = Duration.ofSeconds(1);
+
     private final DataDirectory data;
     private final ChronicleJournal journal;
     private final Archive archive;
@@ -36,6 +42,7 @@ final class LowDisk {
     private long keptBytes; // of the journal, until the period ends
     private long firstIndex; // of the journal, when archiveBytes was noted
     private long archiveBytes; // when the disk became low, or the journal last freed space
+    private Long auditAwaitedNanos; // since when the audit trail is behind; null if it is not
 
     LowDisk(DataDirectory data, ChronicleJournal journal, Archive archive, LongSupplier nanoTime) {
         this.data = data;
@@ -85,6 +92,24 @@ final class LowDisk {
             bytes += segments.get(--first).diskBytes();
         }
         return Math.max(sharedIndex, segments.get(first).firstIndex() - 1);
+    }
+
+    /**
+     * Waits briefly for the audit trail, and returns whether the entries up to an index may be
+     * deleted. A trail that has been behind for a minute keeps none.
+     */
+    boolean awaitAudit(LongPredicate audit, long index, BooleanSupplier mustYield) {
+        long nowNanos = nanoTime.getAsLong();
+        if (auditAwaitedNanos == null) {
+            auditAwaitedNanos = nowNanos;
+        }
+        boolean isOverdue = nowNanos - auditAwaitedNanos >= PERIOD_NANOS;
+        Polling.await(AUDITED_WITHIN, () -> audit.test(index) || isOverdue || mustYield.getAsBoolean());
+        if (audit.test(index)) {
+            auditAwaitedNanos = null;
+            return true;
+        }
+        return isOverdue;
     }
 
     /**

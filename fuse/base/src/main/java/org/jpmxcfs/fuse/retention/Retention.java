@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -60,9 +61,10 @@ public final class Retention implements BackgroundSync, AutoCloseable {
             new BackgroundTask(
                     "retention", RECHECK_NANOS, this::maintain, (reason, cause) -> warn(reason));
     private final AtomicInteger begunSegments = new AtomicInteger(); // since the last drop()
+    private LongPredicate audit = _ -> true;
     private long closedBytes; // of the segments that had ended at the last drop()
     private long bytesMax = Long.MAX_VALUE; // see isPastLimit
-    private boolean isDropPending; // until the database is written, or no change waits for space
+    private boolean isDropPending; // waits for the database, the audit trail or a change
     private String warned = ""; // the last reason that was logged; empty after a drop
     private volatile boolean isBlocked; // by another process that reads the journal
     private volatile LimitChange lowered; // until its time is over; null without one
@@ -121,6 +123,17 @@ public final class Retention implements BackgroundSync, AutoCloseable {
                         .orElse(null);
         storesLimits = true;
         limitsWarning().ifPresent(notices);
+        return this;
+    }
+
+    /**
+     * Lets a low disk delete entries only after the audit trail has hashed them. Call it before the
+     * thread starts.
+     *
+     * @param requestHashes gets the last of them, and returns whether they may be deleted
+     */
+    public Retention awaiting(LongPredicate requestHashes) {
+        audit = requestHashes;
         return this;
     }
 
@@ -218,6 +231,11 @@ public final class Retention implements BackgroundSync, AutoCloseable {
                     reader.map(Retention::remedy)
                             .orElse(
                                     "the old journal entries are still being read, for example by an open web UI of this node"));
+        }
+        if (first > Math.max(before, plan.firstInLimits())
+                && !lowDisk.awaitAudit(audit, first - 1, this::mustYield)) {
+            isDropPending = true;
+            first = journal.firstIndexAfterDrop(plan.firstInLimits());
         }
         if (first <= before) {
             return false;

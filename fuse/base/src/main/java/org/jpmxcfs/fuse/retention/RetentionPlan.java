@@ -31,7 +31,8 @@ record RetentionPlan(
         return Math.max(firstInLimits(), Math.min(firstAffordable, dispensableIndex + 1));
     }
 
-    private long firstInLimits() {
+    /** The first entry that the limits keep, whatever the disk has space for. */
+    long firstInLimits() {
         return limits.firstIndexToKeep(journal, run, journalBytesMax());
     }
 

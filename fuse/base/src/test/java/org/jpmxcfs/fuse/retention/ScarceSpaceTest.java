@@ -159,6 +159,31 @@ class ScarceSpaceTest {
         return new JournalPeers(index -> index, _ -> true, () -> sharedIndex);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWaitForTheAuditTrailForAMinuteAtMost(boolean isStuck) throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path())) {
+            // given
+            grantAmidStatus(node, 6);
+            disk.fillExcept(12 << 20);
+            AtomicLong hashed = new AtomicLong();
+            Retention retention = retention(node).awaiting(index -> index <= hashed.get());
+            assertFalse(retention.drop());
+            assertEquals(1, node.journal.firstIndex());
+
+            // when
+            if (isStuck) {
+                nanoTime.addAndGet(Duration.ofMinutes(1).toNanos());
+            } else {
+                hashed.set(node.lastIndex());
+            }
+
+            // then
+            assertTrue(retention.drop());
+        }
+    }
+
     @Test
     void shouldKeepWhatCannotBeArchivedWhileNoWriteLacksSpace() throws IOException {
         try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);

@@ -346,7 +346,8 @@ final class NodeStorage extends NodePart {
                                 Clock.systemUTC(),
                                 System::nanoTime,
                                 peers)
-                        .announce(notices);
+                        .announce(notices)
+                        .awaiting(audit::requestHashes);
     }
 
     /** Writes files again that are deleted while the node runs. */
