@@ -61,6 +61,9 @@ final class LowDisk {
         DiskLimits disk = DiskLimits.of(data);
         List<SegmentStat> segments = stat.segments();
         long leftBytes = stat.diskBytes();
+        if (!disk.isLow()) {
+            auditAwaitedNanos = null; // the next deletion waits anew
+        }
         if (!disk.isLow() || leftBytes - segments.getLast().diskBytes() < FREED_BYTES_MIN) {
             return stat.firstIndex();
         }
@@ -104,7 +107,8 @@ final class LowDisk {
             auditAwaitedNanos = nowNanos;
         }
         boolean isOverdue = nowNanos - auditAwaitedNanos >= PERIOD_NANOS;
-        Polling.await(AUDITED_WITHIN, () -> audit.test(index) || isOverdue || mustYield.getAsBoolean());
+        Polling.await(
+                AUDITED_WITHIN, () -> audit.test(index) || isOverdue || mustYield.getAsBoolean());
         if (audit.test(index)) {
             auditAwaitedNanos = null;
             return true;
@@ -125,9 +129,9 @@ final class LowDisk {
     }
 
     /**
-     * Returns a test of whether the archive may write more. It may take half of the {@linkplain DiskLimits#ownBytes space}, and
-     * on a low disk no more until the journal has freed some. So it neither starves nor fills the
-     * disk.
+     * Returns a test of whether the archive may write more. It may take half of the {@linkplain
+     * DiskLimits#ownBytes space}, and on a low disk no more until the journal has freed some. So it
+     * neither starves nor fills the disk.
      */
     BooleanSupplier archiveSpace() {
         DiskLimits disk = DiskLimits.of(data);

@@ -214,7 +214,8 @@ public final class Retention implements BackgroundSync, AutoCloseable {
             }
             plan = plan();
         }
-        long unneededByPeers = lowDisk.lastUnneeded(plan.journal(), peers.sharedIndex().getAsLong());
+        long unneededByPeers =
+                lowDisk.lastUnneeded(plan.journal(), peers.sharedIndex().getAsLong());
         long wanted = plan.firstKept(Math.min(replaceableIndex(), unneededByPeers));
         if (wanted > base.flushedIndex() + 1 && DiskLimits.of(data).isLow()) {
             base.tryToFlush(); // HA's status would otherwise wait for up to a minute

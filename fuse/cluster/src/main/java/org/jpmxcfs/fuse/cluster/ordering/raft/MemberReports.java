@@ -104,7 +104,9 @@ final class MemberReports {
         aheadMillis.remove(member);
     }
 
-    /** The last entry that all these members have reported as applied; 0 if one has not reported. */
+    /**
+     * The last entry that all these members have reported as applied; 0 if one has not reported.
+     */
     long appliedByAll(List<Integer> members) {
         return members.stream()
                 .mapToLong(member -> of(member).map(MemberReport::appliedIndex).orElse(0L))
