@@ -26,7 +26,8 @@ class SystemMountIT {
             set -eu
             hostname node1
             ip link set lo up
-            mkdir -p /etc/pve /var/lib/pve-cluster
+            mkdir -p /etc/pve /var/lib/pve-cluster /var/lib/jpmxcfs
+            mount -t tmpfs state /var/lib/jpmxcfs
             mount -t tmpfs volume /etc/pve
             mount -t tmpfs data /var/lib/pve-cluster
             mount -t tmpfs run /run
