@@ -77,7 +77,7 @@ class ScarceSpaceTest {
                 StoredNode node = StoredNode.open(disk.path())) {
             DiskLimits.setObserver(node.data(), isObserver);
             grantAmidStatus(node, 12);
-            long freeBytes = (isObserver ? 37 : 4) << 20;
+            long freeBytes = (isObserver ? 37L : 4L) << 20;
             disk.fillExcept(freeBytes);
 
             assertTrue(retention(node).drop());
