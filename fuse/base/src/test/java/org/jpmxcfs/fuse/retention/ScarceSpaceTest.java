@@ -223,6 +223,7 @@ class ScarceSpaceTest {
             assertTrue(first > 1 && node.journal.firstIndex() > first);
             assertEquals("", retention.loss());
             assertTrue(hasGrant(node));
+            disk.free(); // closing writes the database
         }
     }
 
@@ -337,6 +338,7 @@ class ScarceSpaceTest {
 
             assertTrue(retention.loss().contains("before entry"), retention::loss);
             assertEquals(first, node.journal.firstIndex());
+            disk.free(); // closing writes the database
         }
     }
 
