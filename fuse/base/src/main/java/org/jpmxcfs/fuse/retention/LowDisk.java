@@ -62,7 +62,7 @@ final class LowDisk {
         List<SegmentStat> segments = stat.segments();
         long leftBytes = stat.diskBytes();
         if (!disk.isLow()) {
-            auditAwaitedNanos = null; // the next deletion waits anew
+            auditAwaitedNanos = null; // resets the timeout for the next deletion
         }
         if (!disk.isLow() || leftBytes - segments.getLast().diskBytes() < FREED_BYTES_MIN) {
             return stat.firstIndex();

@@ -59,7 +59,7 @@ final class SyncDeadlinesTest {
     }
 
     @Test
-    void shouldEndAllWaitsTogetherIfTheDisksStallAndThenBeginAnew() {
+    void shouldEndAllWaitsTogetherIfTheDisksStallAndThenResetTheLimit() {
         Sync first = begin(1, DIRECTORY);
         pass(15_000);
         Sync ofOtherLock = begin(2, FILE);
