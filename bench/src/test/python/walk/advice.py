@@ -12,7 +12,7 @@ OFFER = re.compile(
 )
 RUNNING = re.compile(r"(vm|ct) (\d+)(?: is running|: Proxmox refuses: .*; stop the guest)")
 # No plan stands behind these, so no refusal may name them.
-UNPLANNED = re.compile(r"--without-api|'jpmxcfs restore [^']*--at=\d+'")
+UNPLANNED = re.compile(r"--without-api|'jpmxcfs restore [^']*--at=entry:\d+'")
 
 
 class Command(NamedTuple):

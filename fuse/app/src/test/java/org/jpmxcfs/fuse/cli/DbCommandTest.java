@@ -396,7 +396,7 @@ class DbCommandTest {
         assertEquals(
                 edited
                         + ": 1 changed, 0 added, 0 removed; recorded as entries 2 to 4. To undo it:"
-                        + " 'jpmxcfs restore / --at=1 --exact'.\n",
+                        + " 'jpmxcfs restore / --at=entry:1 --exact'.\n",
                 run.out());
         assertTrue(
                 history(node, ".")

@@ -171,7 +171,7 @@ class DamagedDirectoryTest {
         DirectoryCopy.TAR.copy(backup, dir);
 
         // then
-        assertContains(startWith("de"), "replaced by an older copy", "--at=5");
+        assertContains(startWith("de"), "replaced by an older copy", "--at=entry:5");
         assertContains(run("history", "--superseded").out(), OPTIONS);
         assertEquals("", startWith("de"));
     }
@@ -218,7 +218,7 @@ class DamagedDirectoryTest {
         FileTree.delete(new DataDirectory(dir).reached()); // as an earlier version leaves it
 
         // then
-        assertContains(startWith("fr"), "'jpmxcfs restore / --at=3 --exact'");
+        assertContains(startWith("fr"), "'jpmxcfs restore / --at=entry:3 --exact'");
     }
 
     @Test
@@ -230,7 +230,7 @@ class DamagedDirectoryTest {
         String notice = startWith("fr");
 
         // then
-        assertContains(notice, "lacked entries 1 to 5", "'jpmxcfs restore / --at=3 --exact'");
+        assertContains(notice, "lacked entries 1 to 5", "'jpmxcfs restore / --at=entry:3 --exact'");
     }
 
     /** On an observer, a restore would change the live tree of pmxcfs. */
@@ -256,7 +256,7 @@ class DamagedDirectoryTest {
         String notice = startWith("de");
 
         // then
-        assertContains(notice, "'jpmxcfs restore / --at=5 --into=FILE.db'");
+        assertContains(notice, "'jpmxcfs restore / --at=entry:5 --into=FILE.db'");
     }
 
     /** The backup ends with "de", as did the database before the kill. The journal has "fr". */

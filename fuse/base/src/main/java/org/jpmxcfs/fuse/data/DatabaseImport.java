@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.data;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
+import org.jpmxcfs.fuse.files.EntryText;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
@@ -53,11 +54,11 @@ public final class DatabaseImport {
          * @param isShared whether a restore would change the tree of a cluster or of pmxcfs
          */
         public String text(boolean isShared) {
-            long before = firstIndex - 1;
+            String before = EntryText.of(firstIndex - 1);
             String undo =
                     isShared
-                            ? "'jpmxcfs restore / --at=%d --into=FILE.db' writes the previous tree to a file"
-                            : "To undo it: 'jpmxcfs restore / --at=%d --exact'";
+                            ? "'jpmxcfs restore / --at=%s --into=FILE.db' writes the previous tree to a file"
+                            : "To undo it: 'jpmxcfs restore / --at=%s --exact'";
             String superseded =
                     supersededCount == 0
                             ? ""

@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.data.Examination.Depth;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.fuse.files.EntryText;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -294,8 +295,8 @@ public final class Recovery {
         // A backup that ends with the journal is being served, unless its database came back alone.
         String advice =
                 backupEnd < journalEnd
-                        ? "If you restored a backup to return to its older tree, run 'jpmxcfs restore / --at=%d --exact'"
-                                .formatted(backupEnd)
+                        ? "If you restored a backup to return to its older tree, run 'jpmxcfs restore / --at=%s --exact'"
+                                .formatted(EntryText.of(backupEnd))
                         : "If you restored only this file to return to its older tree, see 'jpmxcfs history' for the changes since";
         notices.accept(
                 "%s lacked %s of the journal, and was brought up to date. %s."

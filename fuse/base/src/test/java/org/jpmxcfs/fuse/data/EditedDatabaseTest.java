@@ -471,7 +471,9 @@ class EditedDatabaseTest {
         assertTrue(notice.contains("was " + reason + ": " + counts), notice);
         boolean isInCluster = node.materializer.tree().find("corosync.conf") != null;
         String undo =
-                isInCluster ? "restore / --at=%d --into=FILE.db'" : "restore / --at=%d --exact'";
+                isInCluster
+                        ? "restore / --at=entry:%d --into=FILE.db'"
+                        : "restore / --at=entry:%d --exact'";
         assertTrue(notice.contains("'jpmxcfs " + undo.formatted(before)), notice);
         try (Stream<Path> files = Files.list(dir)) {
             assertTrue(files.anyMatch(f -> notice.endsWith("backed up as " + f + ".")), notice);

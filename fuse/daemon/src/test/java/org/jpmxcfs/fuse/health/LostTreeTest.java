@@ -55,7 +55,8 @@ class LostTreeTest {
 
         // then
         String warning = warning().orElseThrow();
-        long index = Long.parseLong(warning.replaceAll(".*'jpmxcfs restore / --at=(\\d+)'", "$1"));
+        long index =
+                Long.parseLong(warning.replaceAll(".*'jpmxcfs restore / --at=entry:(\\d+)'", "$1"));
         try (OpenPast past = past();
                 PastState before = past.at(index, ProgressListener.NONE)) {
             assertTrue(before.content(GUEST).isPresent());

@@ -136,7 +136,7 @@ class EditedDatabaseIT {
         assertWarnsOfGapAt(edited);
 
         // when: the command that it named
-        String at = message.replaceAll("(?s).*restore / (--at=\\d+ --exact)'.*", "$1");
+        String at = message.replaceAll("(?s).*restore / (--at=entry:\\d+ --exact)'.*", "$1");
         daemon.run(
                         "restore",
                         "--yes",

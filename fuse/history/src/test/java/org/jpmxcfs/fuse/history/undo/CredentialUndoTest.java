@@ -185,7 +185,7 @@ class CredentialUndoTest {
     }
 
     private static String skipped(String credential, String path, long index) {
-        return "%s was revoked, and comes back only if you give its path; 'jpmxcfs restore %s --at=%d' makes it valid again"
+        return "%s was revoked, and comes back only if you give its path; 'jpmxcfs restore %s --at=entry:%d' makes it valid again"
                 .formatted(credential, path, index);
     }
 }

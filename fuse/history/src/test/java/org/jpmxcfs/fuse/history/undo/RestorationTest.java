@@ -103,7 +103,7 @@ class RestorationTest {
         SortedMap<String, String> kept = restoreAll();
 
         assertEquals(Set.of(path), kept.keySet());
-        assertContains("--at=%d --exact' removes it".formatted(start), kept.get(path));
+        assertContains("--at=entry:%d --exact' removes it".formatted(start), kept.get(path));
         bench.carryOut(bench.restoration(new Subject.OfPath(path), start, true));
         assertEquals(before, bench.tree());
     }

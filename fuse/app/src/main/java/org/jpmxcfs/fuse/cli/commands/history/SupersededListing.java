@@ -20,7 +20,7 @@ public final class SupersededListing {
             Facts.printTable(
                     changes, out, "at", "timeMillis", "leader", "node", "removed", "bytes", "path");
             out.println(
-                    "Bring a change back with 'jpmxcfs restore PATH --at=AT'; if a file was removed,"
+                    "Bring a change back with 'jpmxcfs restore PATH --at=entry:AT'; if a file was removed,"
                             + " add --exact.");
         }
     }

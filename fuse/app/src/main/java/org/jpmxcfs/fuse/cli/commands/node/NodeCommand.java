@@ -33,6 +33,7 @@ import org.jpmxcfs.fuse.cluster.separation.Obstacle.Risk;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.EntryText;
 import org.jpmxcfs.fuse.machine.KeptFiles;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -255,12 +256,12 @@ public final class NodeCommand extends CommandGroup {
             mount.memberRemoval().requireCommit(node);
         }
         options.say(
-                "%s is removed; copies of its files are in %s, and 'jpmxcfs restore nodes/%s --at=%d' brings them back"
+                "%s is removed; copies of its files are in %s, and 'jpmxcfs restore nodes/%s --at=%s' brings them back"
                         .formatted(
                                 node,
                                 replaced.directory(),
                                 ShellWord.of(node),
-                                mount.status().tree().appliedIndex()));
+                                EntryText.of(mount.status().tree().appliedIndex())));
     }
 
     private static NodeRemoval removal(String node, LiveMount mount) throws IOException {

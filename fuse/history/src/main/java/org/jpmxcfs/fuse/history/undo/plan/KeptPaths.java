@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.undo.plan;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jpmxcfs.fuse.files.EntryText;
 import org.jpmxcfs.log.util.ShellWord;
 
 /** The files that a restore leaves as they are, each with the reason and the way to change it. */
@@ -37,6 +38,6 @@ final class KeptPaths {
     }
 
     private String command(String path) {
-        return "jpmxcfs restore %s --at=%d".formatted(ShellWord.ofTree(path), index);
+        return "jpmxcfs restore %s --at=%s".formatted(ShellWord.ofTree(path), EntryText.of(index));
     }
 }

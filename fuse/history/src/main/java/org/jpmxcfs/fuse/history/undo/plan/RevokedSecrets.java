@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.fuse.files.EntryText;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Credentials;
 import org.jpmxcfs.fuse.history.change.EntryFile;
@@ -23,8 +24,8 @@ public final class RevokedSecrets {
         return new RefusedException(
                 Printable.line(credential.toString())
                         + " was revoked, and comes back only if you give its path",
-                "'jpmxcfs restore %s --at=%d' makes it valid again"
-                        .formatted(ShellWord.ofTree(path), index));
+                "'jpmxcfs restore %s --at=%s' makes it valid again"
+                        .formatted(ShellWord.ofTree(path), EntryText.of(index)));
     }
 
     /** A sentence for each password, token, second factor or key that an action brings back. */
