@@ -32,6 +32,7 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.tree.WatchedFiles;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.slf4j.Logger;
@@ -44,8 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class Trials {
     private static final Logger LOG = LoggerFactory.getLogger(Trials.class);
 
+    private static final String FIREWALL = "firewall";
     private static final List<String> USUAL_PATHS =
-            List.of("firewall", "sdn", "storage.cfg", "datacenter.cfg", CorosyncConf.PATH);
+            List.of(FIREWALL, "sdn", "storage.cfg", "datacenter.cfg", CorosyncConf.PATH);
 
     private final SharedFiles files;
     private final TrialFiles records;
@@ -72,28 +74,66 @@ public final class Trials {
         this.clock = clock;
     }
 
-    /** The files and directories that a trial covers by default, with each node's firewall. */
+    /** The files and directories that a trial covers by default. */
     public List<String> usualPaths() throws IOException {
-        Stream<String> ofNodes =
-                files.list("nodes").stream().sorted().map(node -> "nodes/" + node + "/host.fw");
-        return Stream.concat(USUAL_PATHS.stream(), ofNodes).toList();
+        return withNodeFirewalls(USUAL_PATHS);
     }
 
-    /** What to tell a user who names a path that does not exist; empty if it does. */
-    public Optional<String> absence(String path) throws IOException {
-        if (files.kind(path) != SharedFiles.Kind.NOTHING) {
-            return Optional.empty();
+    /**
+     * What a trial covers if a user names these paths.
+     *
+     * @throws UserException if one of them would cover nothing
+     */
+    public List<String> pathsFor(List<String> named) throws IOException {
+        for (String path : named) {
+            requireCoverable(path);
+            requireKnown(path);
         }
-        String ending = path.substring(path.lastIndexOf('/') + 1);
-        Optional<String> similar =
-                files.filePaths(List.of(""), Trials::isCoverable).stream()
-                        .filter(other -> ("/" + other).endsWith("/" + ending))
-                        .findFirst();
-        return Optional.of(
-                Printable.path(path)
-                        + " does not exist, so the trial only removes it if it is created"
-                        + similar.map(other -> "; did you mean " + Printable.path(other) + "?")
-                                .orElse(""));
+        return withNodeFirewalls(named);
+    }
+
+    /** Lists each node's file, so that members of all versions revert it. It need not exist yet. */
+    private List<String> withNodeFirewalls(List<String> paths) throws IOException {
+        Stream<String> ofNodes =
+                paths.contains(FIREWALL)
+                        ? files.list("nodes").stream().sorted().map("nodes/%s/host.fw"::formatted)
+                        : Stream.empty();
+        return Stream.concat(paths.stream(), ofNodes).distinct().toList();
+    }
+
+    /** A path must exist, or be one at which Proxmox creates a file or directory. */
+    private void requireKnown(String path) throws IOException {
+        int nameStart = path.lastIndexOf('/') + 1;
+        String parent = path.substring(0, Math.max(0, nameStart - 1));
+        String name = path.substring(nameStart);
+        // Unlike kind(), a listing lacks the computed files, such as .members.
+        if (path.isEmpty() || files.list(parent).contains(name)) {
+            return;
+        }
+        if (path.equals(CorosyncConf.PATH)) {
+            throw new UserException(
+                    "corosync.conf does not exist, and a trial never reverts the creation of a cluster; leave it out");
+        }
+        boolean isOfProxmox =
+                !StateFiles.isUnknown(path)
+                        || WatchedFiles.paths().stream().anyMatch(it -> it.startsWith(path + '/'));
+        if (isOfProxmox
+                && (!path.startsWith("nodes/")
+                        || files.kind(parent) == SharedFiles.Kind.DIRECTORY)) {
+            return;
+        }
+        String remedy =
+                Stream.concat(
+                                files.filePaths(List.of(""), Trials::isCoverable).stream(),
+                                WatchedFiles.paths().stream().filter(Trials::isCoverable))
+                        .filter(other -> ("/" + other).endsWith("/" + name))
+                        .findFirst()
+                        .map(other -> "did you mean " + Printable.path(other) + "?")
+                        .orElse(
+                                "give a path such as firewall or storage.cfg, a new file's directory, or a duration as in --for=30m");
+        throw new UserException(
+                "%s is no file or directory of the tree, so no trial was begun; %s"
+                        .formatted(Printable.path(path), remedy));
     }
 
     /**

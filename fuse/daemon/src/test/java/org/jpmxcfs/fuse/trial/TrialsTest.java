@@ -40,6 +40,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class TrialsTest {
@@ -133,11 +136,63 @@ class TrialsTest {
     }
 
     @Test
-    void shouldSayThatANamedPathDoesNotExist() throws IOException {
-        String said = trials.absence("cluster.fw").orElseThrow();
+    void shouldCoverTheFirewallsOfNodesWithTheFirewall() throws IOException {
+        // given
+        node.makeDirectory("nodes/b");
+        node.write("nodes/a/host.fw", "old");
+        Trial begun = trials.begin(ANNA, "a", LENGTH, trials.pathsFor(List.of("firewall")));
+        write(ANNA, "nodes/a/host.fw", "IN DROP");
+        write(ANNA, "nodes/b/host.fw", "IN DROP");
+        write(ANNA, "nodes/b/config", "kept");
 
-        assertTrue(said.endsWith("did you mean firewall/cluster.fw?"), said);
-        assertEquals(Optional.empty(), trials.absence("firewall"));
+        // when
+        trials.undo().orElseThrow();
+
+        // then
+        assertEquals("old", text("nodes/a/host.fw"));
+        assertEquals(SharedFiles.Kind.NOTHING, files.kind("nodes/b/host.fw"));
+        assertEquals("kept", text("nodes/b/config"));
+        // An older member reverts only the paths that the record lists.
+        assertEquals(List.of("firewall", "nodes/a/host.fw", "nodes/b/host.fw"), begun.paths());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "30m, --for=30m",
+        "firewal, such as firewall",
+        "100, no trial was begun",
+        "nas, storage.cfg",
+        "firewall/clster.fw, no trial was begun",
+        "nodes/b/host.fw, no trial was begun",
+        "cluster.fw, did you mean firewall/cluster.fw?",
+        "zones.cfg, did you mean sdn/zones.cfg?",
+        "corosync.conf, never reverts the creation of a cluster",
+        "priv/shadow.cfg, never undone",
+        "nodes/a/qemu-server, never undone"
+    })
+    void shouldRefuseAWordThatCoversNothing(String word, String reason) {
+        List<String> named = List.of("storage.cfg", word);
+
+        String said = assertThrows(UserException.class, () -> trials.pathsFor(named)).getMessage();
+
+        assertTrue(said.startsWith(word) && said.contains(reason), said);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "notes",
+                "nodes/a",
+                "sdn",
+                "jobs.cfg",
+                "firewall/7.fw",
+                "nodes/a/host.fw"
+            })
+    void shouldAcceptAPathThatExistsOrThatProxmoxMayCreate(String path) throws IOException {
+        node.write("notes", "unknown");
+
+        assertEquals(List.of(path), trials.pathsFor(List.of(path)));
     }
 
     @Test

@@ -53,8 +53,9 @@ public final class TryCommand extends PrintingCommand {
     @Parameters(
             paramLabel = "PATH",
             description =
-                    "Files and directories of the tree that are undone (default: firewall, nodes/*/host.fw, sdn,"
-                            + " storage.cfg, datacenter.cfg and corosync.conf).")
+                    "Files and directories of the tree that are undone (default: firewall, sdn,"
+                            + " storage.cfg, datacenter.cfg and corosync.conf). 'firewall' includes"
+                            + " nodes/*/host.fw.")
     private List<String> paths = List.of();
 
     @Option(
@@ -99,20 +100,12 @@ public final class TryCommand extends PrintingCommand {
     }
 
     private void begin(LiveMount mount, Trials trials) throws IOException {
-        List<String> covered = new ArrayList<>();
+        List<String> named = new ArrayList<>();
         for (String path : paths) {
-            covered.add(TreePath.of(path).name());
+            named.add(TreePath.of(path).name());
         }
-        Trial trial =
-                begin(
-                        mount,
-                        trials,
-                        length,
-                        covered.isEmpty() ? trials.usualPaths() : covered,
-                        err);
-        for (String path : covered) {
-            trials.absence(path).ifPresent(this::note);
-        }
+        List<String> covered = named.isEmpty() ? trials.usualPaths() : trials.pathsFor(named);
+        Trial trial = begin(mount, trials, length, covered, err);
         print(trial, List.of(beginningText(trial)));
     }
 
