@@ -22,9 +22,11 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.git.AppliedCommit.Blob;
 import org.jpmxcfs.fuse.history.git.CommitGraph.Commit;
+import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.util.DiskNames;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.tree.WatchedFiles;
 
 /**
  * A working directory whose branch has commits of the tree, as it is at one moment. A content is
@@ -131,9 +133,44 @@ public final class GitCheckout {
     /** The patterns of {@code pull --exclude} in a directory; none if git does not tell. */
     public static List<String> excludedIn(Path directory) throws IOException {
         Git git = new Git(directory);
-        if (Files.notExists(directory.resolve(".git")) || !isReadable(git)) {
-            return List.of();
+        return Files.notExists(directory.resolve(".git")) || !isReadable(git)
+                ? List.of()
+                : newestTrailers(git).map(TreeTrailers::excluded).orElse(List.of());
+    }
+
+    /**
+     * Refuses a directory within a checkout, whose paths are not those of the tree. The directory
+     * need not exist. One in a repository that was never pulled is the top of a tree.
+     */
+    public static void requireTop(Path directory) throws IOException {
+        Path real = MountPoints.withoutLinks(directory.toAbsolutePath());
+        Path top = real;
+        while (top != null && !isCheckout(top)) {
+            top = top.getParent();
         }
+        if (top != null && !top.equals(real)) {
+            throw new UserException(
+                    "%s is a subdirectory of a checkout, not the top of the tree; give %s instead, and to apply or drift add --only=%s"
+                            .formatted(
+                                    real, ShellWord.of(top), ShellWord.of(top.relativize(real))));
+        }
+    }
+
+    private static boolean isCheckout(Path directory) throws IOException {
+        if (!Files.exists(directory.resolve(".git"))) {
+            return false;
+        }
+        Git git = new Git(directory);
+        boolean isReadable = isReadable(git);
+        if (isReadable && newestTrailers(git).isPresent()) {
+            return true;
+        }
+        // Where git cannot tell, the files do.
+        return (!isReadable || isShallow(git))
+                && WatchedFiles.paths().stream().map(directory::resolve).anyMatch(Files::exists);
+    }
+
+    private static Optional<TreeTrailers> newestTrailers(Git git) throws IOException {
         return git.text(
                         "log",
                         "-1",
@@ -143,9 +180,7 @@ public final class GitCheckout {
                         TreeTrailers.GREP,
                         "HEAD",
                         "--")
-                .flatMap(TreeTrailers::of)
-                .map(TreeTrailers::excluded)
-                .orElse(List.of());
+                .flatMap(TreeTrailers::of);
     }
 
     private Optional<Commit> newestOfTree() {

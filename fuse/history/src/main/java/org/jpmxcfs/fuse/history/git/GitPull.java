@@ -55,6 +55,7 @@ public final class GitPull {
      */
     public static GitPull into(Path directory, Consumer<String> output, Consumer<String> notes)
             throws IOException {
+        GitCheckout.requireTop(directory);
         Git git = new Git(directory);
         if (Files.notExists(directory.resolve(".git"))) {
             create(git);

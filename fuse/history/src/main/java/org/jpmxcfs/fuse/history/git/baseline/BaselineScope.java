@@ -22,6 +22,7 @@ import org.jpmxcfs.materializer.history.AtomicWrites;
  */
 record BaselineScope(List<String> named, List<PathGlob> excluded) {
     static BaselineScope of(Path directory, List<String> named) throws IOException {
+        GitCheckout.requireTop(directory);
         List<PathGlob> excluded = new ArrayList<>();
         for (String pattern : GitCheckout.excludedIn(directory)) {
             excluded.add(new PathGlob(Names.ofText(pattern)));

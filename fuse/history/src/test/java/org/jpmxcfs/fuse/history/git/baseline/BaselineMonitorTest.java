@@ -31,6 +31,21 @@ class BaselineMonitorTest {
     }
 
     @Test
+    void shouldNotCompareASubdirectoryOfACheckoutWithTheWholeTree() throws Exception {
+        Path part = root.resolve("pve/firewall");
+        try (StoredNode node = StoredNode.open(root.resolve("data"));
+                BaselineMonitor monitor =
+                        new BaselineMonitor(part, node::files, Clone.statesOf(node))) {
+            Clone.save(node, "firewall/cluster.fw", "[RULES]\n");
+            new Clone(part.getParent(), node).pull();
+
+            Until.holds("it has tried", () -> !monitor.status().trouble().isEmpty());
+            String trouble = monitor.status().trouble();
+            assertTrue(trouble.contains("is a subdirectory of a checkout"), trouble);
+        }
+    }
+
+    @Test
     void shouldSayWhyTheDirectoryCannotBeRead() throws Exception {
         try (StoredNode node = StoredNode.open(root.resolve("data"));
                 BaselineMonitor monitor =

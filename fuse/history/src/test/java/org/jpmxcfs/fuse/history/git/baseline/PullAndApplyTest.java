@@ -67,6 +67,53 @@ class PullAndApplyTest {
     }
 
     @Test
+    void shouldNeverTakeASubdirectoryOfACheckoutForTheTop() throws IOException {
+        // given
+        clone.commit("firewall/cluster.fw", "[RULES]\n");
+        Path top = clone.directory.toRealPath();
+        Path link = Files.createSymbolicLink(root.resolve("link"), top.resolve("firewall"));
+        clone.git("worktree", "add", "--quiet", root.resolve("linked").toString());
+        clone.cloneTo(root.resolve("shallow"), "--depth=1");
+
+        // when / then
+        for (String place : List.of("pve", "linked", "shallow")) {
+            Clone part = new Clone(root.resolve(place + "/firewall/."), node);
+            String remedy =
+                    "give %s instead, and to apply or drift add --only=firewall"
+                            .formatted(top.resolveSibling(place));
+            assertRefused(remedy, part::apply);
+            assertRefused(remedy, part::overwrite);
+            assertRefused(remedy, part::sides);
+            assertRefused(remedy, part::pull);
+        }
+        assertRefused("give " + top + " instead", new Clone(link, node)::apply);
+        assertRefused("give " + top + " instead", new Clone(top.resolve("new"), node)::pull);
+        assertFalse(Files.exists(top.resolve("new")));
+        assertEquals(Set.of("firewall/cluster.fw"), clone.apply("firewall"));
+    }
+
+    @Test
+    void shouldTakeAWorktreeWithinACheckoutForTheTop() throws IOException {
+        clone.git("worktree", "add", "--quiet", ".branches/next");
+        Clone inner = new Clone(clone.directory.resolve(".branches/next"), node);
+        inner.commit(FILE, "fr\n");
+
+        assertEquals(Set.of(FILE), inner.apply());
+    }
+
+    @Test
+    void shouldTakeADirectoryOfARepositoryThatWasNeverPulledForTheTop() throws IOException {
+        Clone larger = new Clone(Files.createDirectory(root.resolve("site")), node);
+        larger.git("init", "--quiet");
+        larger.commit("pve/" + FILE, "fr\n");
+        Clone shallow = larger.cloneTo(root.resolve("shallow"), "--depth=1");
+
+        assertEquals(Set.of(FILE), new Clone(larger.directory.resolve("pve"), node).apply(FILE));
+        assertEquals(NONE, new Clone(shallow.directory.resolve("pve"), node).apply(FILE));
+        assertEquals(NONE, new Clone(larger.directory.resolve("pulled"), node).pull());
+    }
+
+    @Test
     void shouldKeepANameInLatin1ApartFromTheSameInUtf8() throws IOException {
         String latin1 = "caf\u00e9.cfg";
         String utf8 = Names.ofText(latin1);
