@@ -2,10 +2,13 @@ package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
@@ -220,25 +223,33 @@ final class Dependence {
 
     /** The uses that began after the change and still exist, newest first. */
     private List<Usage> laterUsages(ObjectKey object, boolean isRemoved) throws IOException {
+        // A use that had ended before the object was created was one of its predecessor.
+        long sinceIndex = isRemoved ? change.head().number() : 0;
         List<Usage> found = new ArrayList<>();
-        Set<NameUse> seen = new HashSet<>();
         for (String name : NameUse.namesOf(object)) {
-            List<Usage> usages =
-                    new ArrayList<>(context.names().usagesAfter(change.head(), name, takenBack));
-            // An undo only repeats the use that an earlier change began, so it is the last choice.
-            usages.sort(Comparator.comparing(usage -> usage.by().undo().isEmpty()));
-            for (int i = usages.size() - 1; i >= 0 && found.size() <= DEPENDENTS_MAX; i--) {
-                Usage usage = usages.get(i);
+            for (Usage usage : beginningsOfUses(name)) {
                 // Permissions and memberships only need their objects to exist.
-                if ((isRemoved || !usage.path().equals(UserFile.PATH))
+                if (found.size() <= DEPENDENTS_MAX
+                        && (isRemoved || !usage.path().equals(UserFile.PATH))
                         && usage.use().mayMean(object)
-                        && seen.add(usage.use())
-                        && isStillPresent(usage)) {
+                        && isStillPresent(usage)
+                        && !context.names().bringsBack(usage, sinceIndex)) {
                     found.add(usage);
                 }
             }
         }
         return found;
+    }
+
+    /** The later change that began each use of a name, newest first. An undo only repeats a use. */
+    private Collection<Usage> beginningsOfUses(String name) throws IOException {
+        SequencedMap<NameUse, Usage> beginnings = new LinkedHashMap<>();
+        for (Usage usage : context.names().usagesAfter(change.head(), name, takenBack)) {
+            if (usage.by().undo().isEmpty() || !beginnings.containsKey(usage.use())) {
+                beginnings.putLast(usage.use(), usage);
+            }
+        }
+        return beginnings.reversed().values();
     }
 
     private boolean isStillPresent(Usage usage) throws IOException {

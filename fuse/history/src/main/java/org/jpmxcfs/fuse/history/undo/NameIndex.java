@@ -13,12 +13,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedFile.Owner;
 import org.jpmxcfs.fuse.history.change.UndoRange;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -31,7 +36,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
  */
 final class NameIndex {
     /** A change that added a use of a name to a file. */
-    record Usage(ChangeHead by, String path, NameUse use) {}
+    record Usage(ChangeHead by, String path, Optional<Owner> guest, NameUse use) {}
 
     /** The beginning or the end of an object's life. */
     record LifeEvent(ChangeHead by, ObjectKey object, boolean isCreation, Optional<Owner> guest) {
@@ -111,6 +116,41 @@ final class NameIndex {
             usages.readAfter = undone.firstIndex();
         }
         return usages.after(undone, name, takenBack);
+    }
+
+    /** Whether a usage is an undo that brings back a use which was removed after an entry. */
+    boolean bringsBack(Usage usage, long afterIndex) throws IOException {
+        if (usage.by.undo().isEmpty()) {
+            return false;
+        }
+        Subject user =
+                usage.guest.isPresent()
+                        ? new Subject.OfGuest(view.guests().of(usage.guest.get()))
+                        : new Subject.OfPath(usage.path);
+        ChangeFilter between =
+                new ChangeFilter(
+                        Optional.of(Moment.after(afterIndex)),
+                        Optional.of(Moment.after(usage.by.number() - 1)),
+                        Optional.empty(),
+                        _ -> true);
+        NameUse removal =
+                new NameUse(usage.use.user(), usage.use.setting(), usage.use.name(), false);
+        List<Change> found = new ArrayList<>();
+        view.forEach(
+                ChangeQuery.includingQuiet(user, between),
+                change -> {
+                    if (change.files().stream()
+                            .flatMap(NameIndex::usesIn)
+                            .anyMatch(removal::equals)) {
+                        found.add(change);
+                    }
+                    return found.isEmpty();
+                });
+        return !found.isEmpty();
+    }
+
+    private static Stream<NameUse> usesIn(ChangedFile file) {
+        return file.objects().stream().flatMap(edit -> NameUse.in(edit).stream());
     }
 
     /**
@@ -199,11 +239,10 @@ final class NameIndex {
 
     private void addUsages(Change change) {
         for (ChangedFile file : change.files()) {
-            file.objects().stream()
-                    .flatMap(edit -> NameUse.in(edit).stream())
+            usesIn(file)
                     .filter(NameUse::isAdded)
                     .filter(use -> wanted.contains(use.name()))
-                    .map(use -> new Usage(change.head(), file.path(), use))
+                    .map(use -> new Usage(change.head(), file.path(), file.guest(), use))
                     .forEach(usage -> usages.add(usage.use.name(), usage.by, usage));
         }
     }

@@ -90,6 +90,62 @@ class DependenceTest {
         bench.undo(enabled);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldNotTakeAUseThatWasBroughtBackForALaterOne(boolean isEditLast, boolean isRestored)
+            throws IOException {
+        // given
+        save("storage.cfg", NAS + "\tserver old");
+        long used = save(GUEST, "cores: 1~" + DISK);
+        long edited = isEditLast ? 0 : save("storage.cfg", NAS + "\tserver new");
+        long deleted = bench.byHand(files -> files.delete(GUEST));
+        edited = isEditLast ? save("storage.cfg", NAS + "\tserver new") : edited;
+        if (isRestored) {
+            bench.carryOut(bench.restoration(bench.guest(103), used, false));
+        } else {
+            bench.undo(deleted);
+        }
+
+        // when
+        bench.undo(edited);
+
+        // then
+        assertContains(DISK, bench.text(GUEST));
+        assertContains("server old", bench.text("storage.cfg"));
+    }
+
+    @Test
+    void shouldBlameTheChangeThatBeganAUseWhichAnUndoBroughtBack() throws IOException {
+        save("storage.cfg", NAS + "\tserver old");
+        long edited = save("storage.cfg", NAS + "\tserver new");
+        long added = save(GUEST, "cores: 1~" + DISK);
+        bench.undo(bench.byHand(files -> files.delete(GUEST)));
+
+        assertEquals(List.of(added), numbers(refusal(edited).dependents()));
+    }
+
+    @Test
+    void shouldTakeAUseThatAnUndoBeganForALaterOne() throws IOException {
+        save("storage.cfg", NAS + "\tserver old");
+        long edited = save("storage.cfg", NAS + "\tserver new");
+        long detached = bench.undo(save(GUEST, "cores: 1~" + DISK));
+
+        assertContains("unused0: nas:", bench.text(GUEST));
+        assertEquals(detached, refusal(edited).dependents().getFirst().number());
+    }
+
+    @Test
+    void shouldNotRemoveAnObjectUnderAUseOfItsPredecessor() throws IOException {
+        save("storage.cfg", NAS);
+        save(GUEST, "cores: 1~setting-of-tomorrow: nas");
+        long dropped = save(GUEST, "cores: 1");
+        save("storage.cfg", "");
+        long created = save("storage.cfg", NAS);
+        bench.carryOut(bench.plan(true, undo -> undo.of(dropped)));
+
+        assertContains("vm 103 uses storage nas", bench.refusal(created));
+    }
+
     @Test
     void shouldNotRemoveAnHaResourceThatADisabledRuleNames() throws IOException {
         long created = save("ha/resources.cfg", "vm: 103~\tstate ignored");
