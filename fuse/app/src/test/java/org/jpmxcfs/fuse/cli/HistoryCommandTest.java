@@ -606,6 +606,14 @@ class HistoryCommandTest {
     }
 
     @Test
+    void shouldSayThatItWatchesOnlyPaths() throws Exception {
+        StringWriter seen = new StringWriter();
+        watchUntil(() -> seen.toString().endsWith("\n"), seen, "100");
+
+        assertTrue(seen.toString().contains("'jpmxcfs watch " + ON_B + "'"), seen::toString);
+    }
+
+    @Test
     void shouldRunACommandForEachChangeAndGoOnWhenItFails() throws Exception {
         // given
         Path ran = dir.resolve("ran");

@@ -215,6 +215,28 @@ class VersionsTest {
     }
 
     @Test
+    void shouldNameTheMeaningOfAWordAndRestoreAPathAsAPath() throws Exception {
+        // given
+        long before = write(GUEST, "name: sdn\nmemory: 640\n");
+        write(GUEST, "name: sdn\nmemory: 768\n");
+        write(SDN.getFirst(), "# wrong\n");
+        String body = "{\"path\":\"%s\",\"at\":\"" + before + "\"}";
+
+        // when
+        String note = client.json("/changes?about=sdn").at("/notes/0").asString();
+        int ofLink = client.send("POST", "/api/v1/restore", body.formatted("local")).statusCode();
+        int ofPath = client.send("POST", "/api/v1/restore", body.formatted("sdn")).statusCode();
+
+        // then
+        assertEquals("sdn is taken for the path sdn; give 'vm:103' for vm 103 sdn", note);
+        assertEquals(List.of(400, 200), List.of(ofLink, ofPath));
+        assertEquals("# sdn/zones.cfg\n", client.get("/api/v1/file?path=" + SDN.getFirst()).body());
+        assertEquals(
+                List.of("memory 640 -> 768", "memory 512 -> 640"),
+                rows("about=vm:103&setting=Memory&by=ROOT"));
+    }
+
+    @Test
     void shouldRestoreNoPathWithAnEmptyName() throws Exception {
         String body = "{\"path\":\"%s\",\"at\":\"" + lastIndex() + "\"}";
         write(SDN.getFirst(), "# kept\n");

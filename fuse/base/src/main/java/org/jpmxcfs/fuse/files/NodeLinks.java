@@ -17,6 +17,11 @@ public final class NodeLinks {
                 "openvz", own + "/openvz");
     }
 
+    /** Whether a name at the root is that of a link, on any node. */
+    public static boolean isLink(String name) {
+        return of("").containsKey(name);
+    }
+
     /** Where a path from the root leads on the mount of this node, without empty components. */
     public static String follow(String nodeName, String path) {
         String normal = TreePaths.normalized(path);

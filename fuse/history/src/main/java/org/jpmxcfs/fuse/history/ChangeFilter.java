@@ -67,6 +67,10 @@ public record ChangeFilter(
         return new ChangeFilter(since, until, by, files);
     }
 
+    public ChangeFilter ofAuthor(String name) {
+        return new ChangeFilter(since, until, Optional.of(name), path);
+    }
+
     public boolean matches(PathChange change) {
         return !isTooOld(change)
                 && until.map(moment -> moment.includes(change)).orElse(true)

@@ -130,7 +130,7 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
         if (!history.knows(path)) {
             throw new UserException(
                     Printable.path(path)
-                            + ": the history has no such file or directory; 'jpmxcfs history -p NAME' also takes a user or storage, and 'jpmxcfs history .' shows what there is");
+                            + ": the history has no such file, directory, guest or object; 'jpmxcfs history .' shows what there is");
         }
     }
 

@@ -15,9 +15,9 @@ import org.jpmxcfs.fuse.cli.text.TextTable;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ValueText;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
-import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
@@ -79,9 +79,13 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
         Subject subject = settings.subject();
         noteWarnings();
         if (settings.present().isEmpty() && settings.removed().isEmpty()) {
+            String reason =
+                    subject instanceof Subject.OfPath
+                            ? Printable.line(word) + " is no guest, object or file with settings"
+                            : "the history has no settings of " + subject.label();
             throw new UserException(
-                    "%s is no guest, object or file with settings%s; 'jpmxcfs history -p' shows the changes of any file"
-                            .formatted(Printable.line(word), at == null ? "" : " at that moment"));
+                    "%s%s; 'jpmxcfs history -p' shows the changes of any file"
+                            .formatted(reason, at == null ? "" : " at that moment"));
         }
         List<Blame> shown =
                 settings.present().stream().filter(one -> isAll || !one.isInternal()).toList();
@@ -107,14 +111,13 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
     private Settings read(HistoryReader history, TreePath path) throws IOException {
         Optional<PastMoment> moment = history.locate(Optional.ofNullable(at));
         OptionalLong index = PastMoment.indexOf(moment);
-        GuestFinder finder = history.view().guests();
-        Subject subject = finder.guestOrPath(word, path.name(), index);
-        List<Blame> present = history.blame(subject, index);
-        if (present.isEmpty() && !history.knows(subject)) {
-            Optional<Subject> objects = finder.objects(word);
-            subject = objects.isPresent() ? objects.get() : finder.user(word).orElse(subject);
-            present = history.blame(subject, index);
+        Meanings meanings = history.meanings(word, path.name(), index).withSettings();
+        NodeHistory.noteChoice(meanings, history, this::note);
+        Subject subject = meanings.chosen();
+        if (subject instanceof Subject.OfPath) {
+            subject = history.view().guests().guestOrPath(subject.path(), index);
         }
+        List<Blame> present = history.blame(subject, index);
         List<Blame> removed =
                 withRemoved || !json.isWanted()
                         ? history.view().removed(subject, index)

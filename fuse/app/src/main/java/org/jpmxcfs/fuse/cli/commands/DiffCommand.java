@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
@@ -47,7 +48,9 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
     @Parameters(
             arity = "0..1",
             paramLabel = "GUEST|PATH",
-            description = NodeHistory.FORMS + "; or a change ID (default: the whole tree).")
+            description =
+                    NodeHistory.FORMS
+                            + "; or another object, such as a storage; or a change ID (default: the whole tree).")
     private String path = "/";
 
     @Mixin private NodeDirOption dataDir;
@@ -159,8 +162,10 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                 reading(),
                 history -> {
                     Optional<PastMoment> end = history.locate(Optional.ofNullable(to));
-                    Subject subject =
-                            history.subject(path, treePath.name(), PastMoment.indexOf(end));
+                    Meanings meanings =
+                            history.meanings(path, treePath.name(), PastMoment.indexOf(end));
+                    NodeHistory.noteChoice(meanings, history, this::note);
+                    Subject subject = meanings.chosen();
                     Optional<Change> named =
                             ChangeName.parse(path).isEmpty() || history.knows(subject)
                                     ? Optional.empty()

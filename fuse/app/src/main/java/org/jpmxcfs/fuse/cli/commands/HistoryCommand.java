@@ -34,10 +34,10 @@ import org.jpmxcfs.fuse.history.git.FastExport;
 import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.service.NamedChanges;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.ChangeQuery.Scope;
-import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.RecordingCheck;
@@ -229,10 +229,14 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                                 new ChangeListing(
                                         history, progress, withWarnings(pager.out()), newest);
                         noteOpenEnd(listing);
-                        if (isByFiles) {
-                            printSteps(listing, treePath.name());
+                        NamedChanges named = named(listing, treePath.name(), isByFiles);
+                        boolean hasSteps =
+                                named.kind() == NamedChanges.Kind.SUBJECT
+                                        && !(named.query().subject() instanceof Subject.OfObjects);
+                        if (isByFiles && hasSteps) {
+                            printSteps(listing, named.query());
                         } else {
-                            printChanges(listing, treePath.name());
+                            printChanges(listing, named.query());
                         }
                         progress.clear();
                         noteWarnings();
@@ -250,29 +254,23 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
-    private void printChanges(ChangeListing listing, String name) throws IOException {
-        HistoryReader history = listing.history();
-        HistoryView view = history.view();
-        listing.progress().clear();
-        ChangeFilter filter = filter(history, any -> true);
-        Subject subject = view.guests().subject(path, name, view.changeAt(filter.until()));
-        if (subject instanceof Subject.OfGuest of) {
-            noteOtherGuests(view.guests().withId(of.guest().path().id()));
+    private void printChanges(ChangeListing listing, ChangeQuery query) throws IOException {
+        if (changes.isBySteps(false)) {
+            throw misuse(
+                    "--steps shows a guest or a path, and %s is neither: leave out --steps"
+                            .formatted(Printable.line(path)));
         }
-        ChangeQuery query = query(subject, filter);
-        if (print(listing, query)) {
-            return;
+        if (query.subject() instanceof Subject.OfGuest of) {
+            noteOtherGuests(listing.history().guestsWithId(of.guest().path().id()));
         }
-        if (history.knows(subject)) {
+        if (!print(listing, query)) {
             noteNothing(listing, query);
-        } else {
-            printNamed(listing, subject);
         }
     }
 
-    private ChangeQuery query(Subject subject, ChangeFilter filter) {
+    private ChangeQuery query(ChangeFilter filter) {
         return new ChangeQuery(
-                subject,
+                Subject.OfPath.EVERYTHING,
                 filter,
                 Optional.ofNullable(setting),
                 Optional.ofNullable(search),
@@ -293,42 +291,27 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         return hasAny;
     }
 
-    /** Lists what a word stands for that is no guest and no path. */
-    private void printNamed(ChangeListing listing, Subject unknown) throws IOException {
+    /** The changes that the argument and the options select. */
+    private NamedChanges named(ChangeListing listing, String treePath, boolean isByFiles)
+            throws IOException {
         HistoryReader history = listing.history();
-        ChangeQuery query = named(history, unknown);
-        listing.progress().clear();
-        if (changes.isBySteps(false)) {
-            throw misuse(
-                    "--steps shows a guest or a path, and %s is neither: leave out --steps"
-                            .formatted(Printable.line(path)));
-        }
-        if (!print(listing, query)) {
-            noteNothing(listing, query);
-        }
-    }
-
-    private ChangeQuery named(HistoryReader history, Subject unknown) throws IOException {
-        String word = Printable.line(path);
+        ChangeFilter filter = filter(history);
+        // Steps come from the journal, and need no view.
+        OptionalLong index = isByFiles ? OptionalLong.empty() : history.changeAt(filter.until());
         Optional<NamedChanges> named =
-                NamedChanges.of(history, path, query(unknown, filter(history, any -> true)));
+                NamedChanges.of(history, history.meanings(path, treePath, index), query(filter));
+        listing.progress().clear();
+        String word = Printable.line(path);
         if (named.isEmpty()) {
             throw new UserException(
                     "%s: the history has no such guest, path, object or change; try --search=%1$s, or see what there is with 'jpmxcfs history'"
                             .formatted(word));
         }
-        switch (named.get().meaning()) {
-            case OBJECT_BEFORE_AUTHOR ->
-                    note("--by=%s lists what this user has changed".formatted(word));
-            case AUTHOR -> note("%s is taken for --by=%1$s".formatted(word));
-            case CHANGE -> {
-                if (since != null || until != null) {
-                    throw misuse("%s is one change: leave out --since and --until".formatted(word));
-                }
-            }
-            case OBJECT -> {}
+        if (named.get().kind() == NamedChanges.Kind.CHANGE && (since != null || until != null)) {
+            throw misuse("%s is one change: leave out --since and --until".formatted(word));
         }
-        return named.get().query();
+        named.get().notes().forEach(this::note);
+        return named.get();
     }
 
     private ObjectKind kindOf(String label) {
@@ -348,14 +331,9 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
-    private void printSteps(ChangeListing listing, String name) throws IOException {
+    private void printSteps(ChangeListing listing, ChangeQuery query) throws IOException {
         HistoryReader history = listing.history();
-        Subject subject = history.subject(path, name, OptionalLong.empty());
-        if (!history.knows(subject)) {
-            printNamed(listing, subject);
-            return;
-        }
-        listing.progress().clear();
+        Subject subject = query.subject();
         if (subject instanceof Subject.OfGuest of) {
             GuestLife guest = of.guest();
             long last = guest.endIndex().orElse(Long.MAX_VALUE) - 1;
@@ -372,7 +350,9 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                                     .orElse(""));
         }
         boolean isJson = json.isWanted();
-        ChangeFilter filter = filter(history, changes.filesIn(subject.path(), isJson));
+        ChangeFilter filter =
+                query.filter()
+                        .of(changes.filesIn(subject.path(), isJson).and(query.filter().path()));
         if (!listing.printSteps(subject, filter, changes.form(isJson), changes.isBySteps(isJson))
                 && expectsRows()) {
             long base = history.readPast(past -> past.timeline().baseIndex());
@@ -383,12 +363,12 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
-    private ChangeFilter filter(HistoryReader history, Predicate<String> files) throws IOException {
+    private ChangeFilter filter(HistoryReader history) throws IOException {
         return new ChangeFilter(
                 history.bound(Optional.ofNullable(since)),
                 history.resolve(Optional.ofNullable(until)),
-                Optional.ofNullable(by),
-                files.and(excluded().negate()));
+                history.author(Optional.ofNullable(by)),
+                excluded().negate());
     }
 
     private Predicate<String> excluded() throws UserException {
@@ -408,9 +388,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         List<String> parts = new ArrayList<>(List.of(nothing()));
         history.view().coverage().caveat(query).ifPresent(parts::add);
         if (by != null) {
-            ChangeFilter ofAuthor =
-                    new ChangeFilter(
-                            Optional.empty(), Optional.empty(), Optional.of(by), any -> true);
+            ChangeFilter ofAuthor = ChangeFilter.ALL.ofAuthor(query.filter().by().orElseThrow());
             ChangeQuery all = ChangeQuery.of(Subject.OfPath.EVERYTHING, ofAuthor).includingQuiet();
             if (history.newestChanges(all, 1).isEmpty()) {
                 parts.add(
@@ -450,9 +428,10 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                         dataDir.withJournalOf(treePath),
                         reading(),
                         history -> {
-                            String name =
-                                    history.subject(path, treePath.name(), OptionalLong.empty())
-                                            .path();
+                            Meanings meanings =
+                                    history.meanings(path, treePath.name(), OptionalLong.empty());
+                            NodeHistory.noteChoice(meanings, history, this::note);
+                            String name = meanings.chosen().file();
                             return history.readPast(
                                     past -> SupersededChange.in(past, name, history.progress()));
                         });

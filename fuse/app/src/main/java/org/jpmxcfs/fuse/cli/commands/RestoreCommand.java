@@ -31,12 +31,14 @@ import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.Meaning;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
@@ -132,10 +134,38 @@ public final class RestoreCommand extends PrintingCommand {
         }
     }
 
-    /** The path that the argument stands for, which may name a guest. */
-    private String resolved(TreePath given, HistoryReader history) throws IOException {
-        Optional<PastMoment> moment = history.locate(Optional.ofNullable(at));
-        return history.subject(path, given.name(), PastMoment.indexOf(moment)).path();
+    /** The guest or path that the argument stands for after an entry, or now. */
+    private Subject subject(TreePath given, HistoryReader history, OptionalLong index)
+            throws IOException {
+        Subject subject =
+                history.meanings(path, given.name(), index)
+                        .only(index.orElse(Meaning.NO_END - 1), this::commandFor);
+        if (subject instanceof Subject.OfObjects) {
+            String file = ShellWord.ofTree(subject.file());
+            throw new RefusedException(
+                    "%s is a part of %s, and only guests and whole files are restored"
+                            .formatted(subject.label(), Printable.path(subject.file())),
+                    "use %s for that part, or %s for the file"
+                            .formatted(commandFor(subject), commandWith(List.of(file))));
+        }
+        return subject;
+    }
+
+    private String commandFor(Meaning meaning) {
+        return meaning.subject() instanceof Subject.OfObjects
+                ? commandFor(meaning.subject())
+                : commandWith(List.of(meaning.argument()));
+    }
+
+    /** The command that does for an object what this one does for a file. */
+    private String commandFor(Subject object) {
+        String name = ShellWord.ofTree(object.path());
+        if (at == null) {
+            return "'jpmxcfs blame %s'".formatted(name);
+        }
+        String moment = ShellWord.of(spec.findOption("--at").originalStringValues().getLast());
+        return (into == null ? "'jpmxcfs undo %s --since=%s'" : "'jpmxcfs blame %s --at=%s'")
+                .formatted(name, moment);
     }
 
     /** Without a daemon, nothing else has said what the data directory lacks. */
@@ -161,7 +191,11 @@ public final class RestoreCommand extends PrintingCommand {
                         data,
                         reading(),
                         history -> {
-                            CopyTarget target = CopyTarget.of(into, resolved(given, history), data);
+                            OptionalLong index =
+                                    PastMoment.indexOf(history.locate(Optional.ofNullable(at)));
+                            CopyTarget target =
+                                    CopyTarget.of(
+                                            into, subject(given, history, index).path(), data);
                             Optional<Moment> wanted =
                                     at == null
                                             ? Optional.empty()
@@ -189,7 +223,7 @@ public final class RestoreCommand extends PrintingCommand {
     private Planned plan(TreePath treePath, RestorationTarget target, HistoryReader history)
             throws IOException {
         PastMoment moment = history.locate(at);
-        Subject subject = history.subject(path, treePath.name(), OptionalLong.of(moment.index()));
+        Subject subject = subject(treePath, history, OptionalLong.of(moment.index()));
         return new Planned(
                 subject.path(),
                 moment.read(() ->

@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryReader.PastFile;
+import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
@@ -86,7 +87,9 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
                         history -> {
                             PastMoment moment = history.locate(at);
                             OptionalLong index = OptionalLong.of(moment.index());
-                            Subject subject = history.subject(path, treePath.name(), index);
+                            Meanings meanings = history.meanings(path, treePath.name(), index);
+                            NodeHistory.noteChoice(meanings, history, this::note);
+                            Subject subject = meanings.chosen();
                             leftOut = partsBeside(subject, moment.index(), history);
                             return history.fileAt(subject, moment);
                         });

@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,11 +19,12 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.UndoDialogue;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.LetterCase;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
-import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.UndoSelection;
@@ -35,6 +35,8 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
+import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -65,7 +67,7 @@ public final class UndoCommand extends PrintingCommand {
             arity = "0..*",
             paramLabel = "CHANGE|GUEST|PATH",
             description =
-                    "Change IDs or numbers from 'jpmxcfs history'. A guest or a path at the end"
+                    "Change IDs or numbers from 'jpmxcfs history'. A guest, another object or a path at the end"
                             + " limits the undo to what was done to it; alone, it lists its last changes.")
     private List<String> words = new ArrayList<>();
 
@@ -113,6 +115,9 @@ public final class UndoCommand extends PrintingCommand {
     @Mixin private TreeMountOption mountOption;
     @Mixin private JsonOption json;
 
+    /** The changes that the words list, and the subject that the undo is limited to. */
+    private record Arguments(List<Long> numbers, Subject subject) {}
+
     @Override
     protected void run() throws IOException {
         requireBeside("--until", "--since");
@@ -143,19 +148,22 @@ public final class UndoCommand extends PrintingCommand {
         UndoOptions options =
                 new UndoOptions(isForced).withSettings(settings).withCascade(cascades);
         UndoDialogue dialogue = new UndoDialogue(out, err, json.isWanted(), isDry, yes::ask);
-        boolean endsWithChange =
-                lastChange.isPresent()
-                        && (leading.isEmpty() || !namesSubject(mount, treePath.name()));
-        List<Moment> changes = new ArrayList<>(leading);
-        lastChange.filter(_ -> endsWithChange).ifPresent(changes::add);
-        Optional<String> named = last.filter(_ -> !endsWithChange);
-        if (since.isPresent() || by.isPresent() || changes.size() > 1) {
-            requireSelection(changes);
+        Optional<Arguments> arguments =
+                NodeHistory.read(
+                        mount.data(),
+                        reading(),
+                        history -> arguments(history, leading, lastChange, treePath.name()));
+        if (arguments.isEmpty()) {
+            return;
+        }
+        List<Long> numbers = arguments.get().numbers();
+        Subject subject = arguments.get().subject();
+        if (isSelection(numbers.size())) {
             UndoSelection selection =
                     NodeHistory.read(
                             mount.data(),
                             reading(),
-                            history -> selection(history, changes, named, treePath.name()));
+                            history -> selection(history, numbers, subject));
             dialogue.run(
                     retry ->
                             NodeHistory.read(
@@ -169,42 +177,119 @@ public final class UndoCommand extends PrintingCommand {
                     mount.status());
             return;
         }
-        Optional<Moment> change = changes.stream().findFirst();
-        Optional<UndoPlan> plan;
+        long number = numbers.getFirst();
+        HistoryReader.UndoChoice<UndoPlan> choice =
+                subject.equals(Subject.OfPath.EVERYTHING)
+                        ? undo -> undo.of(number)
+                        : undo -> undo.of(number, subject);
+        UndoPlan plan;
         try {
             plan =
                     NodeHistory.read(
                             mount.data(),
                             reading(),
-                            history -> {
-                                if (words.size() == 1
-                                        && listsChoices(history, change, treePath.name())) {
-                                    return Optional.empty();
-                                }
-                                return Optional.of(
-                                        history.planUndo(
-                                                target,
-                                                options,
-                                                choice(
-                                                        history,
-                                                        change.orElseThrow(),
-                                                        named,
-                                                        treePath.name())));
-                            });
+                            history -> history.planUndo(target, options, choice));
         } catch (RefusedException refused) {
-            plan = Optional.of(dialogue.offer(refused, yes.willAsk()));
+            plan = dialogue.offer(refused, yes.willAsk());
         }
-        if (plan.isPresent()) {
-            dialogue.run(plan.get(), mount.status());
-        }
+        dialogue.run(plan, mount.status());
     }
 
-    /** Whether a last word that has the form of a change is a guest or a file, such as 103. */
-    private boolean namesSubject(LiveMount mount, String word) throws IOException {
-        return NodeHistory.read(
-                mount.data(),
-                reading(),
-                history -> history.knows(history.subject(word, word, OptionalLong.empty())));
+    private boolean isSelection(int changeCount) {
+        return since.isPresent() || by.isPresent() || changeCount > 1;
+    }
+
+    /**
+     * Resolves the words. Empty if they only ask for the last changes of a subject, which are then
+     * listed.
+     *
+     * @param lastChange the last word, if it has the form of a change
+     */
+    private Optional<Arguments> arguments(
+            HistoryReader history,
+            List<Moment> leading,
+            Optional<Moment> lastChange,
+            String treePath)
+            throws IOException {
+        String last = words.isEmpty() ? "/" : words.getLast();
+        Meanings meanings = history.meanings(last, treePath, OptionalLong.empty());
+        List<Moment> changes = new ArrayList<>(leading);
+        if (lastChange.isPresent()
+                && (meanings.found().isEmpty()
+                        || (leading.isEmpty() && isRecorded(history, lastChange.get())))) {
+            changes.add(lastChange.get());
+        }
+        if (isSelection(changes.size())) {
+            requireSelection(changes);
+        } else if (changes.isEmpty()) {
+            NodeHistory.noteChoice(meanings, history, this::note);
+            list(history, meanings.chosen());
+            return Optional.empty();
+        }
+        boolean hasSubject = changes.size() < words.size();
+        List<Long> numbers = new ArrayList<>();
+        long start = history.changeAt(history.bound(since)).orElse(Long.MAX_VALUE);
+        for (int i = 0; i < changes.size(); i++) {
+            long number = history.numberOf(changes.get(i));
+            Optional<ChangeHead> head = history.view().head(number);
+            if (changes.get(i).asIndex().isPresent() && (!hasSubject || changes.size() > 1)) {
+                requireOnlyChange(history, words.get(i), head);
+            }
+            numbers.add(number);
+            start = Math.min(start, head.map(ChangeHead::firstIndex).orElse(number) - 1);
+        }
+        if (!hasSubject) {
+            return Optional.of(new Arguments(numbers, Subject.OfPath.EVERYTHING));
+        }
+        if (!isSelection(numbers.size())) {
+            meanings = history.meanings(last, treePath, OptionalLong.of(numbers.getFirst()));
+        }
+        Subject subject = meanings.only(start, meaning -> commandEndingWith(meaning.argument()));
+        if (!history.knows(subject)) {
+            throw notFound(history, subject);
+        }
+        return Optional.of(new Arguments(numbers, subject));
+    }
+
+    private static boolean isRecorded(HistoryReader history, Moment change) throws IOException {
+        OptionalLong number = change.asIndex();
+        return number.isPresent() && history.view().head(number.getAsLong()).isPresent();
+    }
+
+    private String commandEndingWith(String argument) {
+        List<String> arguments = new ArrayList<>(words);
+        arguments.set(words.size() - 1, argument);
+        return commandWith(arguments);
+    }
+
+    /** Somebody who gives the id of a guest must not undo the change that has this number. */
+    private void requireOnlyChange(HistoryReader history, String word, Optional<ChangeHead> change)
+            throws IOException {
+        Meanings meanings = history.meanings(word, word, OptionalLong.empty());
+        if (meanings.others().isEmpty()) {
+            return;
+        }
+        Subject other = meanings.others().getFirst();
+        String label = change.map(ChangeHead::label).orElse(word);
+        // A program has the number from 'history --json'.
+        if (json.isWanted()) {
+            err.println(
+                    "Note: %s is interpreted as change %s, not as %s"
+                            .formatted(word, label, other.label()));
+            return;
+        }
+        String reason =
+                "%s is the id of %s, and may be the number of a change"
+                        .formatted(word, other.label());
+        if (words.size() > 1) {
+            throw new RefusedException(
+                    reason, "give the IDs of the changes, which 'jpmxcfs history' lists");
+        }
+        print(history, other);
+        throw new RefusedException(
+                reason,
+                "give the ID of a change listed above, or run 'jpmxcfs undo %s' if you mean the change with that number"
+                        .formatted(label));
     }
 
     private void requireSelection(List<Moment> changes) {
@@ -217,23 +302,16 @@ public final class UndoCommand extends PrintingCommand {
         }
     }
 
-    private UndoSelection selection(
-            HistoryReader history, List<Moment> changes, Optional<String> named, String treePath)
+    private UndoSelection selection(HistoryReader history, List<Long> numbers, Subject subject)
             throws IOException {
-        Set<Long> numbers = new HashSet<>();
-        for (int i = 0; i < changes.size(); i++) {
-            numbers.add(history.numberOf(changes.get(i)));
-            requireNoGuest(history, words.get(i));
-        }
+        Optional<String> author =
+                by.isEmpty()
+                        ? by
+                        : LetterCase.only(by.get(), history.view().authorNames()).or(() -> by);
         ChangeFilter filter =
-                new ChangeFilter(history.bound(since), history.bound(until), by, _ -> true);
-        Subject subject = Subject.OfPath.EVERYTHING;
-        if (named.isPresent()) {
-            subject = history.subject(named.get(), treePath, OptionalLong.empty());
-            if (!history.knows(subject)) {
-                history.suggestLongerPaths(subject);
-                throw notFound(named.get());
-            }
+                new ChangeFilter(history.bound(since), history.bound(until), author, _ -> true);
+        if (subject instanceof Subject.OfObjects objects && since.isPresent()) {
+            requireNoAuthor(history, objects, filter);
         }
         if (since.isPresent()) {
             history.view().coverage().caveat(ChangeQuery.of(subject, filter)).ifPresent(this::note);
@@ -242,71 +320,34 @@ public final class UndoCommand extends PrintingCommand {
                 noteWarnings();
             }
         }
-        return new UndoSelection(filter, subject, numbers);
+        return new UndoSelection(filter, subject, Set.copyOf(numbers));
     }
 
-    /** Somebody who lists the ids of guests must not undo the changes that have those numbers. */
-    private void requireNoGuest(HistoryReader history, String word) throws IOException {
-        Optional<GuestLife> guest = history.view().guests().find(word, OptionalLong.empty());
-        if (guest.isPresent() && !json.isWanted()) {
+    /** The name of a user may stand for the account, or for what that user has done. */
+    private void requireNoAuthor(
+            HistoryReader history, Subject.OfObjects named, ChangeFilter filter)
+            throws IOException {
+        String word = words.getLast();
+        String name = named.key().name();
+        if (name.contains("@") && !word.contains(" ") && history.isAuthor(name, filter)) {
             throw new RefusedException(
-                    "%s is the id of %s, and may be the number of a change"
-                            .formatted(word, guest.get()),
-                    "give the IDs of the changes, which 'jpmxcfs history' lists");
+                    Printable.line(word) + " has several meanings",
+                    "use %s for %s, or %s for the changes that it has made"
+                            .formatted(
+                                    commandEndingWith(ShellWord.ofTree(named.path())),
+                                    named.label(),
+                                    commandEndingWith("--by=" + ShellWord.of(name))));
         }
-    }
-
-    private HistoryReader.UndoChoice<UndoPlan> choice(
-            HistoryReader history, Moment change, Optional<String> path, String treePath)
-            throws IOException {
-        long number = history.numberOf(change);
-        if (path.isEmpty()) {
-            return undo -> undo.of(number);
-        }
-        Subject subject = history.subject(path.get(), treePath, OptionalLong.of(number));
-        return undo -> undo.of(number, subject);
-    }
-
-    /** Lists the changes of a guest or a path if the word is that. Returns whether it is. */
-    private boolean listsChoices(HistoryReader history, Optional<Moment> change, String treePath)
-            throws IOException {
-        String given = words.getFirst();
-        if (change.isEmpty()) {
-            list(history, history.subject(given, treePath, OptionalLong.empty()));
-            return true;
-        }
-        Optional<GuestLife> guest = history.view().guests().find(given, OptionalLong.empty());
-        if (guest.isEmpty()) {
-            return false;
-        }
-        OptionalLong number = change.get().asIndex();
-        Optional<Change> other =
-                number.isPresent() ? history.view().change(number.getAsLong()) : Optional.empty();
-        if (other.isEmpty()) {
-            list(history, new Subject.OfGuest(guest.get()));
-            return true;
-        }
-        String label = other.get().head().label();
-        // A program has the number from 'history --json'.
-        if (json.isWanted()) {
-            err.println(
-                    "Note: %s is interpreted as change %s, not as %s"
-                            .formatted(given, label, guest.get()));
-            return false;
-        }
-        print(history, new Subject.OfGuest(guest.get()));
-        throw new RefusedException(
-                "%s is the id of %s, and also the number of a change".formatted(given, guest.get()),
-                "give the ID of a change listed above, or run 'jpmxcfs undo %s' if you mean the change with that number"
-                        .formatted(label));
     }
 
     private void list(HistoryReader history, Subject subject) throws IOException {
         String given = Printable.line(words.getFirst());
         Optional<ChangeHead> newest = print(history, subject);
         if (newest.isEmpty()) {
-            history.suggestLongerPaths(subject);
-            throw notFound(words.getFirst());
+            if (!history.knows(subject)) {
+                throw notFound(history, subject);
+            }
+            throw new UserException("no change of %s is recorded".formatted(subject.label()));
         }
         String advice =
                 "choose one of these changes, as in 'jpmxcfs undo %s'"
@@ -318,10 +359,11 @@ public final class UndoCommand extends PrintingCommand {
         out.println("Nothing was changed; " + advice + ".");
     }
 
-    private RuntimeException notFound(String word) {
+    private RuntimeException notFound(HistoryReader history, Subject subject) throws IOException {
+        history.suggestLongerPaths(subject);
         return misuse(
-                "'%s' is not a change, guest or file; 'jpmxcfs history' lists the changes"
-                        .formatted(Printable.line(word)));
+                "'%s' is not a change, guest or file, nor the name of another object; 'jpmxcfs history' lists the changes"
+                        .formatted(Printable.line(words.getLast())));
     }
 
     /** Prints the last changes for people, and returns the newest. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -25,6 +26,7 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.PathChangeJson;
 import org.jpmxcfs.fuse.history.PathGlob;
@@ -33,9 +35,12 @@ import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.legacy.EditQueue;
 import org.jpmxcfs.fuse.history.legacy.StepFollower;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.view.CompleteListing;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -126,6 +131,7 @@ public final class WatchCommand extends PrintingCommand {
             if (isForProgram || which.isBySteps(false)) {
                 followSteps(past, new EditQueue(isWanted, which.isBySteps(isForProgram)));
             } else {
+                noteOtherMeanings(data, pattern);
                 Predicate<String> paths = path -> wanted == null || wanted.matches(path);
                 boolean withQuiet = which.isAll() || !ChangeFilter.isInView(pattern.name());
                 EditQueue others =
@@ -138,6 +144,26 @@ public final class WatchCommand extends PrintingCommand {
             }
         } catch (InterruptedException asked) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The argument is always a path, because that need not exist yet. */
+    private void noteOtherMeanings(DataDirectory data, TreePath pattern) throws IOException {
+        if (glob == null) {
+            return;
+        }
+        Meanings meanings =
+                NodeHistory.read(
+                        data,
+                        reading(),
+                        history -> history.meanings(glob, pattern.name(), OptionalLong.empty()));
+        for (Subject other : meanings.others()) {
+            note(
+                    "%s is taken for a path; 'jpmxcfs watch %s' shows the file of %s"
+                            .formatted(
+                                    Printable.line(glob),
+                                    ShellWord.ofTree(other.file()),
+                                    other.label()));
         }
     }
 

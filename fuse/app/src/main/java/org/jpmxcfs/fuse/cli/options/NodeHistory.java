@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -18,7 +21,7 @@ import org.jpmxcfs.fuse.status.ViewProgress;
 
 /** Finds the history for a command, whether its node runs or not. */
 public final class NodeHistory {
-    /** For the help of an argument that names a guest or a path. */
+    /** For the help of an argument that names a guest, another object or a path. */
     public static final String FORMS =
             "The id or name of a guest; or a file or directory, such as storage.cfg"
                     + " or /etc/pve/storage.cfg";
@@ -43,6 +46,17 @@ public final class NodeHistory {
         try (progress) {
             return of(data).read(progress, query);
         }
+    }
+
+    /** Says which meaning of its word a command that reads has chosen, if there are several. */
+    public static void noteChoice(Meanings meanings, HistoryReader history, Consumer<String> note) {
+        meanings.note(_ -> true)
+                .ifPresent(sentence -> {
+                    if (history.progress() instanceof ProgressLine line) {
+                        line.clear();
+                    }
+                    note.accept(sentence);
+                });
     }
 
     /** The same moment, with the number of a change in place of its name. */

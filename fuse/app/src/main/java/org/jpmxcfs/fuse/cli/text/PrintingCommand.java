@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cli.text;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -11,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.util.ShellWord;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -102,6 +104,22 @@ public abstract class PrintingCommand implements Callable<Integer> {
                                 : line);
             }
         };
+    }
+
+    /** This command with its options and these quoted arguments, for a message that advises it. */
+    protected final String commandWith(List<String> arguments) {
+        List<String> words = new ArrayList<>(List.of(spec.qualifiedName()));
+        words.addAll(arguments);
+        for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
+            if (option.arity().max() == 0) {
+                words.add(option.longestName());
+            } else {
+                option.originalStringValues()
+                        .forEach(value ->
+                                words.add(option.longestName() + "=" + ShellWord.of(value)));
+            }
+        }
+        return "'" + String.join(" ", words) + "'";
     }
 
     protected final ParameterException misuse(String reason) {

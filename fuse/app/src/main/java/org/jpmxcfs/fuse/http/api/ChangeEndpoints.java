@@ -6,11 +6,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
+import org.jpmxcfs.fuse.history.view.Meaning;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
@@ -21,6 +23,7 @@ import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +55,7 @@ record ChangeEndpoints(ApiContext context) {
         Moment at = ApiRequest.moment("at", body.path("at").asString(""));
         boolean isDry = StatusJson.flag(body.path("dryRun"), false);
         boolean withSecrets = StatusJson.flag(body.path(ApiRequest.WITH_PRIVATE), false);
-        Prepared prepared = prepare(path, at, request.caller().by());
+        Prepared prepared = prepare(given, path, at, request.caller().by());
         String digest = prepared.plan().digest();
         if (!isDry && body.has("plan") && !body.get("plan").asString("").equals(digest)) {
             throw Problem.of(
@@ -102,20 +105,49 @@ record ChangeEndpoints(ApiContext context) {
         return ApiJson.answer(StatusJson.withWarnings(answer, prepared.warnings));
     }
 
-    private Prepared prepare(String path, Moment at, Author by) throws IOException {
+    private Prepared prepare(String given, String path, Moment at, Author by) throws IOException {
         return context.plan(
                 by,
                 (history, now) -> {
                     PastMoment moment = history.locate(at);
                     long index = moment.index();
-                    Subject subject =
-                            history.subject(Names.toText(path), path, OptionalLong.of(index));
+                    Subject subject = subject(given, path, index, history);
                     return new Prepared(
                             index,
                             moment.read(() ->
                                     history.planRestore(subject, index, at.asTime(), now, false)),
                             history.warnings(subject, moment, any -> true));
                 });
+    }
+
+    /** The web UI sends paths of the tree, so an existing one has no other meaning. */
+    private static Subject subject(String given, String path, long index, HistoryReader history)
+            throws IOException {
+        Subject asPath = new Subject.OfPath(path);
+        if (Names.ofText(given).equals(path) && history.knows(asPath)) {
+            return asPath;
+        }
+        Subject subject;
+        try {
+            subject =
+                    history.meanings(given, path, OptionalLong.of(index))
+                            .only(index, ChangeEndpoints::pathFor);
+        } catch (RefusedException ambiguous) {
+            throw Problem.of(400, ambiguous.getMessage());
+        }
+        if (subject instanceof Subject.OfObjects) {
+            throw Problem.of(
+                    400,
+                    "%s is a part of %s; restore that file, or undo the changes of the part"
+                            .formatted(subject.label(), Printable.path(subject.file())));
+        }
+        return subject;
+    }
+
+    private static String pathFor(Meaning meaning) {
+        Subject subject = meaning.subject();
+        return Printable.path(
+                subject instanceof Subject.OfGuest ? meaning.spelling() : subject.file());
     }
 
     private static ObjectNode add(ArrayNode actions, Action action, Optional<String> trouble) {

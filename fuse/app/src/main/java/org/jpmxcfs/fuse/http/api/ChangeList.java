@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -11,6 +12,7 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.LongerPathsException;
+import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.service.NamedChanges;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
@@ -26,7 +28,7 @@ record ChangeList(ChangeQuery query, List<String> notes) {
                 new ChangeFilter(
                         history.bound(request.moment("since")),
                         history.resolve(request.moment("until")),
-                        request.text("by", ViewEndpoints.TEXT_LENGTH_MAX),
+                        history.author(request.text("by", ViewEndpoints.TEXT_LENGTH_MAX)),
                         request::maySee);
         OptionalLong index = history.changeAt(filter.until());
         ChangeQuery query =
@@ -44,24 +46,22 @@ record ChangeList(ChangeQuery query, List<String> notes) {
         if (!query.subject().equals(Subject.OfPath.EVERYTHING)) {
             throw Problem.of(400, "about: leave out guest and path");
         }
-        Subject subject = history.subject(word.get(), request.path(word.get()), index);
-        return about(word.get(), query.about(subject), history);
+        return about(history.meanings(word.get(), request.path(word.get()), index), query, history);
     }
 
     /** Takes a word as the command {@code history} does. Where that would fail, it searches. */
-    private static ChangeList about(String word, ChangeQuery query, HistoryReader history)
+    private static ChangeList about(Meanings meanings, ChangeQuery query, HistoryReader history)
             throws IOException {
-        if (query.subject() instanceof Subject.OfGuest of) {
-            return new ChangeList(query, notesOnId(of.guest(), history));
-        }
-        if (!history.newestChanges(query, 1).isEmpty() || history.knows(query.subject())) {
-            return new ChangeList(query, List.of());
-        }
+        String word = meanings.word();
         Optional<String> suggestion = Optional.empty();
         try {
-            Optional<NamedChanges> named = NamedChanges.of(history, word, query);
+            Optional<NamedChanges> named = NamedChanges.of(history, meanings, query);
             if (named.isPresent()) {
-                return new ChangeList(named.get().query(), List.of());
+                List<String> notes = new ArrayList<>(named.get().notes());
+                if (named.get().query().subject() instanceof Subject.OfGuest of) {
+                    notes.addAll(notesOnId(of.guest(), history));
+                }
+                return new ChangeList(named.get().query(), notes);
             }
         } catch (LongerPathsException unknown) {
             suggestion = unknown.messageFor(query.filter().path());
@@ -71,7 +71,7 @@ record ChangeList(ChangeQuery query, List<String> notes) {
                 "no guest, path or object is named %s, so all changes are searched for it"
                         .formatted(Printable.line(word));
         return new ChangeList(
-                query.about(Subject.OfPath.EVERYTHING).searching(Optional.of(words), query.scope()),
+                query.searching(Optional.of(words), query.scope()),
                 Stream.concat(Stream.of(note), suggestion.stream()).toList());
     }
 

@@ -62,7 +62,11 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
         Predicate<String> files = files(request, path).and(request::maySee);
         ChangeFilter filter =
                 context.read(history ->
-                        new ChangeFilter(history.bound(since), history.resolve(until), by, files));
+                        new ChangeFilter(
+                                history.bound(since),
+                                history.resolve(until),
+                                history.author(by),
+                                files));
         StepPage page =
                 readSteps(steps -> {
                     EditSearch search = new EditSearch(steps, path, isBySteps, STEPS_MAX);

@@ -90,8 +90,7 @@ record ViewEndpoints(ApiContext context) {
         if (guest.isEmpty() && path.isEmpty()) {
             throw Problem.of(400, "give a guest or a path");
         }
-        Subject subject =
-                guest.isPresent() ? guest.get() : view.guests().guestOrPath("", path, index);
+        Subject subject = guest.isPresent() ? guest.get() : view.guests().guestOrPath(path, index);
         ObjectNode answer = json(subject, history.blame(subject, index));
         ArrayNode removed = answer.putArray("removed");
         for (Blame blame : view.removed(subject, index)) {

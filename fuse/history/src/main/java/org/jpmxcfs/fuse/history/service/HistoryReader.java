@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.LetterCase;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -252,11 +253,22 @@ public final class HistoryReader implements AutoCloseable {
         return resolve(change).asIndex().orElseThrow();
     }
 
-    /** See {@link GuestFinder#subject}. The view is opened only if the word can name a guest. */
-    public Subject subject(String word, String path, OptionalLong index) throws IOException {
-        return GuestFinder.mayName(word)
-                ? view().guests().subject(word, path, index)
-                : new Subject.OfPath(path);
+    /** See {@link Meanings#of}. */
+    public Meanings meanings(String word, String path, OptionalLong index) throws IOException {
+        return Meanings.of(this, word, path, index);
+    }
+
+    /** The name of an author, in the letter case that the history has if only one fits. */
+    public Optional<String> author(Optional<String> name) throws IOException {
+        List<String> matches =
+                name.isEmpty() ? List.of() : LetterCase.matches(name.get(), view().authorNames());
+        return matches.size() == 1 ? Optional.of(matches.getFirst()) : name;
+    }
+
+    /** Whether a word names the author of a change that a filter without an author selects. */
+    public boolean isAuthor(String word, ChangeFilter filter) throws IOException {
+        ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, filter.ofAuthor(word));
+        return filter.by().isEmpty() && !view().newest(query, 1).isEmpty();
     }
 
     /**
@@ -289,11 +301,12 @@ public final class HistoryReader implements AutoCloseable {
         return view().guests().otherParts(subject.guest(), index, index);
     }
 
-    /** Whether a subject is a guest, or a path that has changed or is older than the history. */
+    /** Whether a subject is an object, or a path that has changed or is older than the history. */
     public boolean knows(Subject subject) throws IOException {
         String path = subject.path();
-        return subject instanceof Subject.OfGuest
+        return !(subject instanceof Subject.OfPath)
                 || path.isEmpty()
+                || (view != null && view.hasPath(path))
                 || readSteps(steps -> steps.knows(path))
                 || readPast(past -> {
                     Timeline timeline = past.timeline();
@@ -314,7 +327,9 @@ public final class HistoryReader implements AutoCloseable {
     /** Fails with a suggestion if nothing has changed a path, and longer paths end with it. */
     public void suggestLongerPaths(Subject subject) throws IOException {
         String path = subject.path();
-        if (path.isEmpty() || readSteps(steps -> steps.knows(path))) {
+        if (subject instanceof Subject.OfObjects
+                || path.isEmpty()
+                || readSteps(steps -> steps.knows(path))) {
             return;
         }
         List<String> longer = view().pathsEndingWith(path, SUGGESTIONS_MAX);
@@ -449,7 +464,7 @@ public final class HistoryReader implements AutoCloseable {
     }
 
     /**
-     * The differences of a guest, or of the files at or below a path.
+     * The differences of a guest, of another object, or of the files at or below a path.
      *
      * @param from by default, the moment before the newest change
      * @param to by default, now
@@ -472,6 +487,9 @@ public final class HistoryReader implements AutoCloseable {
                     "--from is entry %s, which is after --to, entry %s; swap the two"
                             .formatted(first, last));
         }
+        if (subject instanceof Subject.OfObjects objects) {
+            return readPast(past -> new ObjectComparison(past, progress).of(objects, first, last));
+        }
         if (!(subject instanceof Subject.OfGuest guest)) {
             return readAbout(
                     subject,
@@ -487,7 +505,7 @@ public final class HistoryReader implements AutoCloseable {
         }
         HistoryView changes = view();
         return readPast(
-                past -> new GuestComparison(changes, past, guest, progress).between(first, last));
+                past -> new ObjectComparison(past, progress).of(changes, guest, first, last));
     }
 
     /** What one change did to each of its files, without the steps of others in between. */

@@ -1,26 +1,28 @@
 package org.jpmxcfs.fuse.history.service;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.LetterCase;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
-import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 
 /**
- * The changes that a word selects if it is no guest and no path.
+ * The changes that a word selects in a list. Beside its {@link Meanings}, it may be an author or
+ * the ID of a change there.
  *
- * @param meaning what the word was taken for
+ * @param notes sentences on how the word was understood
  */
-public record NamedChanges(ChangeQuery query, Meaning meaning) {
-    /** What a word can stand for, in the order of precedence. */
-    public enum Meaning {
-        /** An object, although the word is also an author. */
-        OBJECT_BEFORE_AUTHOR,
-        /** A user, a storage or another object. */
-        OBJECT,
+public record NamedChanges(ChangeQuery query, Kind kind, List<String> notes) {
+    /** What the word was taken for. */
+    public enum Kind {
+        /** A path, a guest or another object. */
+        SUBJECT,
         AUTHOR,
         /** The ID of one change, which replaces the period of the query. */
         CHANGE
@@ -29,40 +31,47 @@ public record NamedChanges(ChangeQuery query, Meaning meaning) {
     /**
      * Empty if the word stands for nothing.
      *
-     * @param unknown has the word as its path, and the filters that apply
+     * @param all the query without the word
      * @throws LongerPathsException if the word is no object, but the end of some paths
      */
-    public static Optional<NamedChanges> of(HistoryReader history, String word, ChangeQuery unknown)
-            throws IOException {
-        HistoryView view = history.view();
-        ChangeFilter filter = unknown.filter();
-        ChangeQuery all = unknown.about(Subject.OfPath.EVERYTHING);
-        ChangeFilter ofAuthor =
-                new ChangeFilter(filter.since(), filter.until(), Optional.of(word), filter.path());
-        boolean isAuthor =
-                filter.by().isEmpty()
-                        && !view.newest(ChangeQuery.of(all.subject(), ofAuthor), 1).isEmpty();
-        Optional<Subject> objects = view.guests().objects(word);
-        if (objects.isPresent()) {
-            return Optional.of(
-                    new NamedChanges(
-                            all.about(objects.get()),
-                            isAuthor ? Meaning.OBJECT_BEFORE_AUTHOR : Meaning.OBJECT));
+    public static Optional<NamedChanges> of(
+            HistoryReader history, Meanings meanings, ChangeQuery all) throws IOException {
+        String word = meanings.word();
+        Subject subject = meanings.chosen();
+        List<String> notes = new ArrayList<>();
+        meanings.note(all.filter().path()).ifPresent(notes::add);
+        if (meanings.isExact() && history.knows(subject)) {
+            if (subject instanceof Subject.OfObjects && history.isAuthor(word, all.filter())) {
+                notes.add(
+                        "--by=%s lists what this user has changed".formatted(Printable.line(word)));
+            }
+            return Optional.of(new NamedChanges(all.about(subject), Kind.SUBJECT, notes));
         }
-        history.suggestLongerPaths(unknown.subject());
-        if (isAuthor) {
-            return Optional.of(new NamedChanges(all.withFilter(ofAuthor), Meaning.AUTHOR));
+        history.suggestLongerPaths(new Subject.OfPath(meanings.path()));
+        if (history.isAuthor(word, all.filter())) {
+            return Optional.of(ofAuthor(word, word, all));
         }
-        Optional<Subject> user = view.guests().user(word);
-        if (user.isPresent()) {
-            return Optional.of(new NamedChanges(all.about(user.get()), Meaning.OBJECT));
+        if (!meanings.found().isEmpty()) {
+            return Optional.of(new NamedChanges(all.about(subject), Kind.SUBJECT, notes));
+        }
+        List<String> authors = LetterCase.matches(word, history.view().authorNames());
+        if (authors.size() == 1 && history.isAuthor(authors.getFirst(), all.filter())) {
+            return Optional.of(ofAuthor(word, authors.getFirst(), all));
         }
         return history.changeNamed(word).map(change -> only(change, all));
+    }
+
+    private static NamedChanges ofAuthor(String word, String author, ChangeQuery all) {
+        ChangeFilter filter = all.filter().ofAuthor(author);
+        String note = Printable.line("%s is taken for --by=%s".formatted(word, author));
+        return new NamedChanges(all.withFilter(filter), Kind.AUTHOR, List.of(note));
     }
 
     private static NamedChanges only(Change change, ChangeQuery all) {
         ChangeQuery one = all.onlyChange(change.head().number());
         return new NamedChanges(
-                ChangeWords.of(change).isEmpty() ? one.includingQuiet() : one, Meaning.CHANGE);
+                ChangeWords.of(change).isEmpty() ? one.includingQuiet() : one,
+                Kind.CHANGE,
+                List.of());
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.LetterCase;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
@@ -75,10 +76,10 @@ public final class ChosenSettings {
         if (chosen.isEmpty()) {
             return change;
         }
-        requireChanged(change, chosen);
+        List<String> changed = requireChanged(change, chosen);
         List<ChangedFile> parts = new ArrayList<>();
         for (ChangedFile file : change.files()) {
-            Set<String> names = withSameVolumes(file, chosen);
+            Set<String> names = withSameVolumes(file, changed);
             List<ObjectChange> objects = narrowed(file.objects(), names);
             if (!objects.isEmpty()) {
                 ChangedFile part =
@@ -100,20 +101,26 @@ public final class ChosenSettings {
         return change.withFiles(parts);
     }
 
-    private static void requireChanged(Change change, List<String> chosen) throws RefusedException {
+    /** The chosen settings in the letter case that the change has. */
+    private static List<String> requireChanged(Change change, List<String> chosen)
+            throws RefusedException {
         List<String> names = namesIn(change);
         if (names.isEmpty()) {
             throw new RefusedException(
                     "the change has no setting that can be undone alone", "undo the whole change");
         }
+        List<String> changed = new ArrayList<>();
         for (String name : chosen) {
-            if (!names.contains(name)) {
+            Optional<String> match = LetterCase.only(name, names);
+            if (match.isEmpty()) {
                 throw new RefusedException(
                         "'%s' is not a setting that the change modified"
                                 .formatted(Printable.line(name)),
                         "choose among " + Printable.line(String.join(", ", names)));
             }
+            changed.add(match.get());
         }
+        return changed;
     }
 
     /** Adds the unused disks that follow from the chosen ones. A volume is never in two slots. */

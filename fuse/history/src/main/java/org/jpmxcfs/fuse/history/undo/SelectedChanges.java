@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -26,6 +28,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.RefusedException;
 
@@ -52,6 +55,9 @@ final class SelectedChanges {
         }
     }
 
+    private static final String INSEPARABLE_REMEDY =
+            "give the path of the file in place of the name";
+
     private final ChangeUndo.Context context;
     private final UndoSelection selection;
     private final List<Change> changes = new ArrayList<>();
@@ -69,8 +75,10 @@ final class SelectedChanges {
         }
         notes.addAll(removeStates(changes));
         context.load(changes);
-        if (selection.subject() instanceof Subject.OfGuest guest) {
-            separateParts(guest);
+        for (int i = 0; i < changes.size(); i++) {
+            if (!isTaskOfGuest(changes.get(i))) {
+                changes.set(i, separateParts(changes.get(i), selection.subject(), context));
+            }
         }
         Collections.reverse(changes);
     }
@@ -175,27 +183,54 @@ final class SelectedChanges {
         return left;
     }
 
-    /** Gives the parts of shared files versions that differ by nothing but the guest's objects. */
-    private void separateParts(Subject.OfGuest guest) throws IOException {
-        for (int i = 0; i < changes.size(); i++) {
-            Change change = changes.get(i);
-            if (!isTaskOfGuest(change)) {
-                List<ChangedFile> parts = new ArrayList<>();
-                for (ChangedFile file : change.files()) {
-                    parts.add(guest.ownsFile(file.path()) ? file : partOf(file, guest));
-                }
-                changes.set(i, change.withFiles(parts));
-            }
+    /**
+     * Gives the parts of shared files versions that differ by nothing but the subject's objects.
+     *
+     * @param change narrowed to the subject, with its versions loaded
+     */
+    static Change separateParts(Change change, Subject subject, ChangeUndo.Context context)
+            throws IOException {
+        FileVersions versions = context.versions();
+        List<ChangedFile> parts = new ArrayList<>();
+        for (ChangedFile file : change.files()) {
+            parts.add(
+                    switch (subject) {
+                        case Subject.OfPath _ -> file;
+                        case Subject.OfGuest guest ->
+                                guest.ownsFile(file.path())
+                                        ? file
+                                        : partOf(file, guest::owns, versions);
+                        case Subject.OfObjects objects ->
+                                file.objects().isEmpty()
+                                        ? unlessShared(file, change, context.view())
+                                        : partOf(file, objects::owns, versions);
+                    });
         }
+        return change.withFiles(parts);
     }
 
-    private ChangedFile partOf(ChangedFile file, Subject.OfGuest guest) throws RefusedException {
-        FileVersions versions = context.versions();
+    /** A file without objects, such as that of the passwords, is reverted as a whole. */
+    private static ChangedFile unlessShared(ChangedFile part, Change change, HistoryView view)
+            throws IOException {
+        for (ChangedFile whole : view.unabridged(change.head().number()).orElseThrow().files()) {
+            if (whole.path().equals(part.path()) && !part.entries().containsAll(whole.entries())) {
+                throw new RefusedException(
+                        "change %s has also changed the entries of other objects in %s"
+                                .formatted(change.head().label(), Printable.path(part.path())),
+                        INSEPARABLE_REMEDY);
+            }
+        }
+        return part;
+    }
+
+    private static ChangedFile partOf(
+            ChangedFile file, Predicate<ObjectKey> isOwn, FileVersions versions)
+            throws RefusedException {
         Optional<String> path = Optional.of(file.path());
         ChangedFile part =
                 new ChangedFile(
                         path,
-                        path,
+                        file.pathAfter(),
                         file.indexBefore(),
                         file.indexAfter(),
                         false,
@@ -206,11 +241,10 @@ final class SelectedChanges {
         try {
             Optional<byte[]> before =
                     FileReversal.withObjectsOf(
-                            file.path(), after, versions.before(file), it -> guest.owns(it.key()));
+                            file.path(), after, versions.before(file), it -> isOwn.test(it.key()));
             versions.add(part, before, after);
         } catch (ConflictException inseparable) {
-            throw new RefusedException(
-                    inseparable.getMessage(), "give the path of a file in place of the guest");
+            throw new RefusedException(inseparable.getMessage(), INSEPARABLE_REMEDY);
         }
         return part;
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.util.ShellWord;
 
 /**
@@ -38,7 +39,7 @@ public record UndoOptions(
     /** The command that undoes a change with these options, in quotes. */
     String commandFor(ChangeHead change, Optional<String> path) {
         StringBuilder command = new StringBuilder("'jpmxcfs undo ").append(change.label());
-        path.ifPresent(named -> command.append(' ').append(ShellWord.ofTree(named)));
+        path.ifPresent(named -> command.append(' ').append(new Subject.OfPath(named).argument()));
         settings.forEach(name -> command.append(" --setting=").append(ShellWord.of(name)));
         return command + (cascades ? " --cascade" : "") + (isForced ? " --force" : "") + "'";
     }

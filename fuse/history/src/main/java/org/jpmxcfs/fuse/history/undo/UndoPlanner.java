@@ -1,10 +1,10 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.Set;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.legacy.EditSearch;
@@ -64,7 +64,8 @@ public final class UndoPlanner {
     }
 
     /**
-     * The same for a change of a guest, as a whole, or for what a change did at or below a path.
+     * The same for a change of a guest, as a whole, or for what a change did to another object, or
+     * at or below a path.
      */
     public UndoPlan of(long number, Subject subject) throws IOException {
         past.timeline().requireKnown(number);
@@ -88,13 +89,23 @@ public final class UndoPlanner {
         }
         if (part.isEmpty()) {
             throw new RefusedException(
-                    "%s has no change %d".formatted(Printable.path(subject.path()), number),
+                    "change %s has not changed %s"
+                            .formatted(
+                                    whole.map(it -> it.head().label())
+                                            .orElse(Long.toString(number)),
+                                    subject.label()),
                     "'jpmxcfs history %s' lists its changes"
                             .formatted(ShellWord.ofTree(subject.path())));
         }
-        return subject instanceof Subject.OfGuest
-                ? plan(whole.orElseThrow(), Optional.empty())
-                : plan(part.get(), Optional.of(subject.path()));
+        if (subject instanceof Subject.OfGuest) {
+            return plan(whole.orElseThrow(), Optional.empty());
+        }
+        if (subject instanceof Subject.OfObjects) {
+            context.load(List.of(part.get()));
+        }
+        return plan(
+                SelectedChanges.separateParts(part.get(), subject, context),
+                Optional.of(subject.path()));
     }
 
     /** Plans to undo all selected changes, newest first, and lists those that cannot be undone. */

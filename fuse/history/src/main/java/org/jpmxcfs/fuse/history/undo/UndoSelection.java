@@ -8,7 +8,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 /**
  * The changes that one undo takes back: those that meet all conditions.
  *
- * @param subject of each change, only what it did to this guest or path
+ * @param subject of each change, only what it did to this guest, other object or path
  * @param numbers entries of the changes that the user has listed; empty for no such condition
  */
 public record UndoSelection(ChangeFilter filter, Subject subject, Set<Long> numbers) {

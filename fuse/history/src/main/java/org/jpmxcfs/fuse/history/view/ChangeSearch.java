@@ -127,7 +127,10 @@ final class ChangeSearch {
         this.database = database;
         this.reader = new ChangeReader(database);
         this.query = query;
-        this.setting = query.setting().map(ChangeSearch::patternOf);
+        this.setting =
+                query.setting().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(patternOf(query.setting().get()));
         this.search = query.search().map(RowSearch::new);
         selectSubject();
         selectSettings();
@@ -139,11 +142,21 @@ final class ChangeSearch {
         return Stream.of(settings.split(",", -1)).map(String::strip).toList();
     }
 
-    private static Pattern patternOf(String settings) {
-        return Pattern.compile(
-                namesIn(settings).stream()
-                        .map(name -> Pattern.quote(name).replace("*", "\\E.*\\Q"))
-                        .collect(Collectors.joining("|")));
+    /** Ignores the letter case of a name that fits no setting exactly. */
+    private Pattern patternOf(String settings) throws IOException {
+        List<String> patterns = new ArrayList<>();
+        for (String name : namesIn(settings)) {
+            String pattern = Pattern.quote(name).replace("*", "\\E.*\\Q");
+            List<String> similar =
+                    database.list(
+                            "SELECT name FROM keys WHERE name LIKE ?",
+                            row -> row.text(1),
+                            name.replace('*', '%'));
+            boolean isExact =
+                    similar.stream().anyMatch(Pattern.compile(pattern).asMatchPredicate());
+            patterns.add(isExact ? pattern : "(?i:" + pattern + ")");
+        }
+        return Pattern.compile(String.join("|", patterns));
     }
 
     /** Leaves out the changes up to a number. */
@@ -479,24 +492,30 @@ final class ChangeSearch {
 
     /** The ids of the authors that are wanted if they make this request. */
     private List<Long> authors(Predicate<Author> isWanted, String request) throws IOException {
-        List<Long> ids = new ArrayList<>();
+        Map<Long, Author> authors = authorsById(database, request);
+        authors.values().removeIf(isWanted.negate());
+        return List.copyOf(authors.keySet());
+    }
+
+    /** All authors, those of Proxmox's API with this request. */
+    static Map<Long, Author> authorsById(DerivedDatabase database, String request)
+            throws IOException {
+        Map<Long, Author> authors = new HashMap<>();
         database.visit(
                 "SELECT id, uid, login_uid, program, api_user FROM authors",
                 row -> {
-                    Author by =
+                    authors.put(
+                            row.number(1),
                             new Author(
                                     (int) row.number(2),
                                     (int) row.number(3),
                                     0,
                                     row.text(4),
                                     row.text(5),
-                                    row.text(5).isEmpty() ? "" : request);
-                    if (isWanted.test(by)) {
-                        ids.add(row.number(1));
-                    }
+                                    row.text(5).isEmpty() ? "" : request));
                     return true;
                 });
-        return ids;
+        return authors;
     }
 
     private void selectTime() throws IOException {

@@ -3,30 +3,63 @@ package org.jpmxcfs.fuse.history.view;
 import static org.jpmxcfs.fuse.history.view.ViewSchema.OPEN;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /** Finds guests and other objects by what people call them, for all commands and routes. */
 public final class GuestFinder {
-    /** An id alone, as HA writes it, or as the name of the file on whichever node. */
+    /** How closely a word must fit a name, the closest first. */
+    public enum Match {
+        EXACT,
+        IGNORING_CASE,
+        /** Also ignoring case, and only for users. */
+        WITHOUT_REALM;
+
+        private boolean fits(String word, String name) {
+            return this == EXACT ? word.equals(name) : word.equalsIgnoreCase(name);
+        }
+
+        private boolean fits(String word, ObjectKey key) {
+            if (this == WITHOUT_REALM) {
+                return key.kind() == ObjectKind.USER
+                        && fits(word, key.name().replaceFirst("@[^@]*$", ""));
+            }
+            return fits(word, key.toString())
+                    || fits(word, key.name())
+                    || (key.kind() == ObjectKind.GROUP && fits(word, "@" + key.name()));
+        }
+    }
+
+    /** An id alone, as HA or the history writes it, or as the name of the file on any node. */
     private static final Pattern ID =
             Pattern.compile(
-                    "(?:vm:|ct:)?([1-9]\\d{0,9})|(?:.*\\b(?:qemu-server|lxc)/)?([1-9]\\d{0,9})\\.conf");
+                    "(?:(?i:vm|ct)[: ])?(?<id>[1-9]\\d{0,9})(?: (?<name>\\S+))?"
+                            + "|(?:.*\\b(?:qemu-server|lxc)/)?(?<file>[1-9]\\d{0,9})\\.conf");
 
     private static final String LIVES =
             "SELECT id, path, guest_name FROM objects WHERE kind IN ('vm', 'ct') AND ";
+
+    /** A guest, and the entry since which it no longer has the id or name that was asked for. */
+    private record Called(GuestLife guest, long endIndex) {}
 
     private final DerivedDatabase database;
 
@@ -34,89 +67,91 @@ public final class GuestFinder {
         this.database = database;
     }
 
-    /** Whether an argument can name a guest at all. Otherwise there is no need to open the view. */
-    public static boolean mayName(String word) {
-        return ID.matcher(word).matches() || word.matches("(?!.*\\.cfg$)[A-Za-z0-9][\\w.-]*");
-    }
-
     /** The id that an argument gives, as {@code 100} and {@code vm:100} do; empty for a name. */
     public static OptionalLong idOf(String word) {
         Matcher id = ID.matcher(word);
         return id.matches()
-                ? OptionalLong.of(Long.parseLong(id.group(id.group(1) == null ? 2 : 1)))
+                ? OptionalLong.of(Long.parseLong(id.group(id.group("id") == null ? "file" : "id")))
                 : OptionalLong.empty();
     }
 
     /**
-     * What an argument of a command stands for: its path if the history has that, else a guest,
-     * else the path after all.
+     * The guests and then the other objects, past and present, that a word fits.
      *
-     * @param word the argument as it was given
-     * @param path the argument as a path in the tree
      * @param index as in {@link #find}
      */
-    public Subject subject(String word, String path, OptionalLong index) throws IOException {
-        boolean isKnown =
-                database.number("SELECT count(*) FROM paths WHERE path = ?", path) > 0
-                        || database.number(
-                                        "SELECT 1 FROM paths WHERE path > ?1 || '/' AND path < ?1 || '0'",
-                                        path)
-                                > 0;
+    public List<Meaning> meanings(String word, Match match, OptionalLong index) throws IOException {
+        List<Meaning> meanings = new ArrayList<>();
+        for (Called one : called(word, match, index)) {
+            GuestLife guest = one.guest();
+            long id = guest.path().id();
+            String spelling =
+                    withId(id).size() == 1
+                            ? guest.key().kind().label() + ":" + id
+                            : guest.toString();
+            meanings.add(
+                    new Meaning(
+                            new Subject.OfGuest(guest), Names.ofText(spelling), one.endIndex()));
+        }
+        meanings.addAll(objects(word, match));
+        return meanings;
+    }
+
+    /** The guest whose configuration has a path, on whichever node; any other path as it is. */
+    public Subject guestOrPath(String path, OptionalLong index) throws IOException {
         Optional<GuestLife> guest =
-                isKnown || !mayName(word) ? Optional.empty() : find(word, index);
+                GuestPath.parse(path) == null ? Optional.empty() : find(path, index);
         return guest.isPresent() ? new Subject.OfGuest(guest.get()) : new Subject.OfPath(path);
     }
 
-    /** As {@link #subject}, but the path of a guest's configuration stands for that guest. */
-    public Subject guestOrPath(String word, String path, OptionalLong index) throws IOException {
-        Optional<GuestLife> guest =
-                GuestPath.parse(path) == null ? Optional.empty() : find(path, index);
-        return guest.isPresent() ? new Subject.OfGuest(guest.get()) : subject(word, path, index);
-    }
-
-    /** The past and present objects with a name, for a word that is no guest and no path. */
-    public Optional<Subject> objects(String word) throws IOException {
-        record Found(long id, ObjectKey key, String file) {}
-        List<Found> similar =
+    private List<Meaning> objects(String word, Match match) throws IOException {
+        record Row(long id, ObjectKey key, String file, long endIndex) {}
+        List<Row> similar =
                 database.list(
-                        "SELECT id, kind, name, path FROM objects WHERE kind != 'file' AND instr(kind || ' ' || name, ?)",
+                        """
+                        SELECT id, kind, name, path, (SELECT max(until) FROM facts WHERE object = o.id)
+                        FROM objects o WHERE kind NOT IN ('file', 'vm', 'ct')
+                        AND (name = '' OR name LIKE ?)\
+                        """,
                         row ->
-                                new Found(
+                                new Row(
                                         row.number(1),
                                         new ObjectKey(
                                                 ObjectKind.ofLabel(row.text(2)).orElseThrow(),
                                                 row.text(3)),
-                                        row.text(4)),
-                        word);
-        List<Found> called =
-                similar.stream().filter(it -> Subject.OfObjects.isCalled(it.key, word)).toList();
-        return called.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new Subject.OfObjects(
-                                word,
-                                called.stream().map(Found::id).toList(),
-                                called.stream().map(Found::file).collect(Collectors.toSet())));
-    }
-
-    /**
-     * The same for the name of a user without its realm.
-     *
-     * @throws UserException if several realms have such a user
-     */
-    public Optional<Subject> user(String word) throws IOException {
-        List<String> users =
-                database.list(
-                        "SELECT name FROM objects WHERE kind = 'user' AND name > ?1 || '@' AND name < ?1 || 'A' ORDER BY name",
-                        row -> row.text(1),
-                        word);
-        if (users.size() > 1) {
-            throw new UserException(
-                    Printable.line(
-                            "%s is the name of several users: %s; give one with its realm"
-                                    .formatted(word, String.join(", ", users))));
+                                        row.text(4),
+                                        row.number(5)),
+                        // LIKE ignores the case only of ASCII letters.
+                        "%" + word.replaceFirst("^.* |^@", "").replaceAll("\\P{ASCII}", "_") + "%");
+        Map<ObjectKey, List<Row>> byOwner =
+                new TreeMap<>(Comparator.comparing(ObjectKey::kind).thenComparing(ObjectKey::name));
+        for (Row row : similar) {
+            Subject.OfObjects.ownersOf(row.key()).reversed().stream()
+                    .filter(owner -> match.fits(word, owner))
+                    .findFirst()
+                    .ifPresent(owner ->
+                            byOwner.computeIfAbsent(owner, _ -> new ArrayList<>()).add(row));
         }
-        return users.isEmpty() ? Optional.empty() : objects(users.getFirst());
+        // Each node has the storage "local", also if storage.cfg does not define it.
+        for (String name : ObjectKind.STORAGE.builtIn()) {
+            ObjectKey key = new ObjectKey(ObjectKind.STORAGE, name);
+            if (match.fits(word, key)) {
+                String file = ObjectKind.STORAGE.sectionFile().orElseThrow();
+                byOwner.computeIfAbsent(key, _ -> new ArrayList<>())
+                        .add(new Row(0, key, file, OPEN));
+            }
+        }
+        List<Meaning> meanings = new ArrayList<>();
+        byOwner.forEach((owner, rows) -> {
+            Subject subject =
+                    new Subject.OfObjects(
+                            owner,
+                            rows.stream().map(Row::id).toList(),
+                            new TreeSet<>(rows.stream().map(Row::file).toList()));
+            long end = rows.stream().mapToLong(Row::endIndex).max().orElseThrow();
+            meanings.add(new Meaning(subject, subject.path(), end));
+        });
+        return meanings;
     }
 
     /**
@@ -150,27 +185,48 @@ public final class GuestFinder {
      * @throws UserException if several guests have the name now
      */
     public Optional<GuestLife> find(String idOrName, OptionalLong index) throws IOException {
-        OptionalLong id = idOf(idOrName);
-        List<GuestLife> all = id.isPresent() ? withId(id.getAsLong()) : everNamed(idOrName);
-        long moment = index.orElse(OPEN - 1);
-        List<GuestLife> existing = all.stream().filter(guest -> guest.existsAt(moment)).toList();
-        List<GuestLife> named =
-                existing.stream().filter(guest -> guest.name().equals(idOrName)).toList();
-        if (named.size() > 1) {
+        List<Called> exact = called(idOrName, Match.EXACT, index);
+        List<GuestLife> guests =
+                (exact.isEmpty() ? called(idOrName, Match.IGNORING_CASE, index) : exact)
+                        .stream().map(Called::guest).toList();
+        if (guests.size() > 1) {
             throw new UserException(
                     "%s is the name of several guests: %s; give the id of one"
                             .formatted(
                                     Printable.line(idOrName),
-                                    named.stream()
+                                    guests.stream()
                                             .map(guest -> guest.key().toString())
                                             .collect(Collectors.joining(", "))));
         }
-        List<GuestLife> earlier =
-                all.stream().filter(guest -> guest.firstIndex() <= moment).toList();
-        return List.of(named, existing, earlier, all).stream()
-                .filter(guests -> !guests.isEmpty())
-                .findFirst()
-                .map(guests -> guests.getLast());
+        return guests.stream().findFirst();
+    }
+
+    /** The guest that {@link #find} describes, or all that have the name at that moment. */
+    private List<Called> called(String word, Match match, OptionalLong index) throws IOException {
+        Matcher id = ID.matcher(word);
+        List<Called> all = new ArrayList<>();
+        if (id.matches()) {
+            for (GuestLife guest : withId(idOf(word).orElseThrow())) {
+                if (id.group("name") == null || match.fits(id.group("name"), guest.name())) {
+                    all.add(new Called(guest, guest.endIndex().orElse(OPEN)));
+                }
+            }
+        } else {
+            all.addAll(everNamed(word, match));
+        }
+        long moment = index.orElse(OPEN - 1);
+        List<Called> existing = all.stream().filter(it -> it.guest().existsAt(moment)).toList();
+        List<Called> named =
+                existing.stream().filter(it -> match.fits(word, it.guest().name())).toList();
+        List<Called> earlier =
+                all.stream().filter(it -> it.guest().firstIndex() <= moment).toList();
+        return !named.isEmpty()
+                ? named
+                : Stream.of(existing, earlier, all)
+                        .filter(guests -> !guests.isEmpty())
+                        .map(List::getLast)
+                        .limit(1)
+                        .toList();
     }
 
     /** The guest that has an id now, if it also had it after an entry. */
@@ -206,19 +262,17 @@ public final class GuestFinder {
                 .formatted(guest.life(), guest.path().id(), sharedParts(guest));
     }
 
-    private List<GuestLife> everNamed(String name) throws IOException {
+    private List<Called> everNamed(String name, Match match) throws IOException {
         return database.list(
-                LIVES
-                        + """
-                        id IN (
-                            SELECT f.object FROM texts t CROSS JOIN facts f ON f.value = t.id
-                            CROSS JOIN keys k ON k.id = f.key
-                            WHERE t.hash = ? AND t.text = ? AND k.section = ''
-                            AND k.name IN ('name', 'hostname'))
-                        ORDER BY until, id\
-                        """,
-                this::read,
-                name.hashCode(),
+                """
+                SELECT o.id, o.path, o.guest_name, max(f.until) FROM objects o CROSS JOIN keys k
+                CROSS JOIN facts f ON f.object = o.id AND f.key = k.id
+                CROSS JOIN texts t ON t.id = f.value
+                WHERE o.kind IN ('vm', 'ct') AND k.section = '' AND k.name IN ('name', 'hostname')
+                AND t.text = ? COLLATE %s GROUP BY o.id ORDER BY o.until, o.id\
+                """
+                        .formatted(match == Match.EXACT ? "BINARY" : "NOCASE"),
+                row -> new Called(read(row), row.number(4)),
                 name);
     }
 

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,11 +28,13 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.StoredHistory;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.status.ViewProgress;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -396,6 +400,27 @@ public final class HistoryView implements AutoCloseable {
 
     public Coverage coverage() throws IOException {
         return new Coverage(database);
+    }
+
+    /** Whether a change or an object is at or below a path. */
+    public boolean hasPath(String path) throws IOException {
+        String isWithin = "path = ?1 OR (path > ?1 || '/' AND path < ?1 || '0')";
+        return database.number(
+                        "SELECT EXISTS (SELECT 1 FROM paths WHERE %s) OR EXISTS (SELECT 1 FROM objects WHERE %1$s)"
+                                .formatted(isWithin),
+                        path)
+                > 0;
+    }
+
+    /** The names that select the author of some change; see {@link AuthorText#isOf}. */
+    public Set<String> authorNames() throws IOException {
+        AuthorText text = new AuthorText();
+        Set<String> names = new HashSet<>();
+        for (Author by : ChangeSearch.authorsById(database, "").values()) {
+            names.addAll(text.namesOf(by));
+            names.add(text.forPeople(by));
+        }
+        return names;
     }
 
     /** Paths of past or present files that end with a shorter one, such as a file's name. */

@@ -1,10 +1,10 @@
 package org.jpmxcfs.fuse.history.view;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.SortedSet;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.NotThereException;
@@ -13,17 +13,28 @@ import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.history.PastFiles;
 import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.GuestPath;
 
-/** What a command is about: a path, a guest, or other objects. {@link GuestFinder} finds it. */
+/** What a command is about: a path, a guest, or other objects. */
 public sealed interface Subject {
 
     /** Its present or last path in the tree; empty for the whole tree. */
     String path();
+
+    /** The file or directory that defines it. */
+    default String file() {
+        return path();
+    }
+
+    /** For messages, such as {@code storage nas}. */
+    String label();
 
     /** What it was after an entry; fails if it was not there. */
     PathVersion at(OpenPast past, long index, ProgressListener progress) throws IOException;
@@ -41,6 +52,16 @@ public sealed interface Subject {
         public static final Subject EVERYTHING = new OfPath("");
 
         @Override
+        public String label() {
+            return "the path " + Printable.path(path);
+        }
+
+        /** The path for a command that a message advises, with a slash if it may also be a name. */
+        public String argument() {
+            return ShellWord.ofTree(path.matches("[^/. ]+") ? path + "/" : path);
+        }
+
+        @Override
         public boolean includes(String file) {
             return TreePaths.isWithin(file, path);
         }
@@ -55,22 +76,31 @@ public sealed interface Subject {
     }
 
     /**
-     * The objects with a name. A user or group has its permissions, and a user its tokens.
+     * An object that is no guest, with the objects that it {@linkplain #ownersOf owns}.
      *
      * @param ids their rows in the view
      * @param files that define them
      */
-    record OfObjects(String name, List<Long> ids, Set<String> files) implements Subject {
-        /** No file has it. */
+    record OfObjects(ObjectKey key, List<Long> ids, SortedSet<String> files) implements Subject {
+        /** No file has it, unless the object has no name. It stands for nothing else. */
         @Override
         public String path() {
-            return name;
+            return key.name().isEmpty() ? file() : Names.ofText(key.toString());
+        }
+
+        @Override
+        public String label() {
+            return Printable.line(key.toString());
         }
 
         @Override
         public PathVersion at(OpenPast past, long index, ProgressListener progress)
                 throws IOException {
-            throw PastState.notThere(name, index);
+            throw new RefusedException(
+                    "%s is a part of %s, and no file of its own"
+                            .formatted(label(), Printable.path(file())),
+                    "'jpmxcfs blame %s --at=%d' shows its settings, and 'jpmxcfs show %s --at=%2$d' the whole file"
+                            .formatted(ShellWord.ofTree(path()), index, ShellWord.ofTree(file())));
         }
 
         @Override
@@ -78,19 +108,40 @@ public sealed interface Subject {
             return files.contains(file);
         }
 
-        public boolean owns(ObjectKey key) {
-            return isCalled(key, name);
+        @Override
+        public String file() {
+            return files.first();
         }
 
-        /** A permission is named by its path and its holder; a token begins with its user. */
-        static boolean isCalled(ObjectKey key, String word) {
-            return key.withSection("").toString().equals(word)
-                    || key.name().equals(word)
-                    || Stream.of(key.name().split(" ", -1))
-                            .anyMatch(part ->
-                                    part.equals(word)
-                                            || part.equals("@" + word)
-                                            || part.startsWith(word + "!"));
+        public boolean owns(ObjectKey other) {
+            return ownersOf(other).contains(key);
+        }
+
+        /**
+         * An object, and then those that include it. A user, token or group has its permissions, as
+         * their path has. A user has its tokens, and a node or VNet its firewall.
+         */
+        static List<ObjectKey> ownersOf(ObjectKey key) {
+            List<ObjectKey> owners = new ArrayList<>(List.of(key.withSection("")));
+            String name = key.name();
+            String last = name.substring(name.indexOf(' ') + 1);
+            switch (key.kind()) {
+                case PERMISSION -> {
+                    owners.add(new ObjectKey(ObjectKind.PERMISSION, name.split(" ", 2)[0]));
+                    ObjectKind holder = last.contains("!") ? ObjectKind.TOKEN : ObjectKind.USER;
+                    owners.addAll(
+                            ownersOf(
+                                    last.startsWith("@")
+                                            ? new ObjectKey(ObjectKind.GROUP, last.substring(1))
+                                            : new ObjectKey(holder, last)));
+                }
+                case TOKEN -> owners.add(new ObjectKey(ObjectKind.USER, name.split("!", 2)[0]));
+                case NODE_FIREWALL -> owners.add(new ObjectKey(ObjectKind.NODE, name));
+                case VNET_FIREWALL -> owners.add(new ObjectKey(ObjectKind.VNET, name));
+                case SECTION -> owners.add(new ObjectKey(ObjectKind.SECTION, last));
+                default -> {}
+            }
+            return owners;
         }
     }
 
@@ -130,16 +181,18 @@ public sealed interface Subject {
         }
 
         @Override
+        public String label() {
+            return Printable.line(guest.toString());
+        }
+
+        @Override
         public PathVersion at(OpenPast past, long index, ProgressListener progress)
                 throws IOException {
             return guest.fileAt(past, index, progress)
                     .orElseThrow(() ->
                             new NotThereException(
                                     "%s did not exist after entry %d; 'jpmxcfs history %d' shows when it did"
-                                            .formatted(
-                                                    Printable.line(guest.toString()),
-                                                    index,
-                                                    guest.path().id())));
+                                            .formatted(label(), index, guest.path().id())));
         }
 
         @Override

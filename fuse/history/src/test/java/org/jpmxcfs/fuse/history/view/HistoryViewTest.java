@@ -485,10 +485,18 @@ class HistoryViewTest {
         story.later(VIM).move(DB, vm("node3", 103));
 
         try (HistoryView view = story.view()) {
-            for (String word : List.of("103", "vm:103", "db", "103.conf", "qemu-server/103.conf")) {
-                Subject subject =
-                        view.guests().subject(word, "nodes/x/" + word, OptionalLong.empty());
-                assertEquals(vm("node3", 103), subject.path(), word);
+            for (String word :
+                    List.of(
+                            "103",
+                            "vm:103",
+                            "vm 103",
+                            "vm 103 db",
+                            "db",
+                            "DB",
+                            "103.conf",
+                            "qemu-server/103.conf")) {
+                GuestLife guest = view.guests().find(word, OptionalLong.empty()).orElseThrow();
+                assertEquals(vm("node3", 103), guest.path().toString(), word);
             }
         }
     }
@@ -856,7 +864,12 @@ class HistoryViewTest {
     }
 
     private static List<String> blame(HistoryView view, String word) throws IOException {
-        return view.blame(view.guests().subject(word, word, OptionalLong.empty())).stream()
+        Subject subject =
+                view.guests()
+                        .find(word, OptionalLong.empty())
+                        .<Subject>map(Subject.OfGuest::new)
+                        .orElse(new Subject.OfPath(word));
+        return view.blame(subject).stream()
                 .map(one ->
                         one.setting()
                                 + "="

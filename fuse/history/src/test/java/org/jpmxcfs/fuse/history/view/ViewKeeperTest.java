@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.status.ViewProgress;
@@ -181,7 +180,7 @@ class ViewKeeperTest {
                     0,
                     view.database().number("SELECT count(*) FROM texts WHERE text = 'forgotten'"));
             List<Blame> settings =
-                    view.blame(view.guests().subject("103", "103", OptionalLong.empty()));
+                    view.blame(new Subject.OfGuest(view.guests().withId(103).getLast()));
             assertFalse(settings.get(0).setBy().isPresent(), "cores are older than the history");
             assertEquals(story.lastIndex(), settings.get(1).setBy().orElseThrow().number());
             assertTrue(

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.author;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.author.UserNames;
 import org.jpmxcfs.fuse.proxmox.ProxmoxText;
@@ -69,21 +71,30 @@ public final class AuthorText {
         return users.of(person).orElseGet(() -> Integer.toUnsignedString(person));
     }
 
-    /**
-     * Whether this is the name or number of the user, the user of Proxmox's API or its token, the
-     * name of the program, or the author {@link #forPeople as it is printed}.
-     */
+    /** Whether a name is one of {@link #namesOf}, or the author as it is printed. */
     public boolean isOf(Author by, String name) {
+        return namesOf(by).contains(name) || (name.endsWith(")") && name.equals(forPeople(by)));
+    }
+
+    /**
+     * The names that select an author: the name or number of the user, the user of Proxmox's API
+     * with and without realm and token, and the program.
+     */
+    public List<String> namesOf(Author by) {
         if (!by.isKnown()) {
-            return false;
+            return List.of();
+        }
+        List<String> names = new ArrayList<>(List.of(user(by), ProxmoxText.decode(by.program())));
+        if (!by.isHa() && !isForApi(by)) {
+            names.add(Integer.toUnsignedString(by.person()));
         }
         String apiUser = by.isHa() ? "" : ProxmoxText.decode(by.apiUser());
-        boolean isLocal = !by.isHa() && !isForApi(by);
-        return name.equals(user(by))
-                || (name.endsWith(")") && name.equals(forPeople(by)))
-                || (isLocal && name.equals(Integer.toUnsignedString(by.person())))
-                || isUserNamed(apiUser, name)
-                || name.equals(ProxmoxText.decode(by.program()));
+        for (int end = apiUser.length(); end > 0; end--) {
+            if (end == apiUser.length() || "!@".indexOf(apiUser.charAt(end)) >= 0) {
+                names.add(apiUser.substring(0, end));
+            }
+        }
+        return names;
     }
 
     /** Whether a name is that of a user or token of Proxmox, with or without realm and token. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -15,19 +16,28 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.materializer.history.PastFiles;
 import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
 /**
- * Compares the four parts of a guest between two entries. The earlier side of a shared file is its
- * later version with the guest's objects of before, so the reversed patch applies to the later
- * version and leaves other objects alone.
+ * Compares the four parts of a guest, or another object, between two entries. The earlier side of a
+ * shared file is its later version with the subject's objects of before, so the reversed patch
+ * applies to the later version and leaves other objects alone.
  */
-record GuestComparison(
-        HistoryView view, OpenPast past, Subject.OfGuest subject, ProgressListener progress) {
+record ObjectComparison(OpenPast past, ProgressListener progress) {
 
-    Comparison between(long first, long last) throws IOException {
+    Comparison of(Subject.OfObjects subject, long first, long last) throws IOException {
+        List<FileDifference> files = new ArrayList<>();
+        for (String path : subject.files()) {
+            files.add(ofShared(path, subject::owns, first, last));
+        }
+        return differing(first, last, files);
+    }
+
+    Comparison of(HistoryView view, Subject.OfGuest subject, long first, long last)
+            throws IOException {
         GuestLife guest = subject.guest();
         List<FileDifference> files = new ArrayList<>();
         files.add(guest.between(past, first, last, progress));
@@ -47,10 +57,19 @@ record GuestComparison(
             String firewall = subject.firewall();
             files.add(difference(firewall, content(firewall, from), content(firewall, to)));
             for (String path : Subject.OfGuest.SHARED_FILES) {
-                Optional<byte[]> after = content(path, to);
-                files.add(difference(path, withOwnOf(path, content(path, from), after), after));
+                files.add(ofShared(path, subject::owns, from, to));
             }
         }
+        return differing(first, last, files);
+    }
+
+    private FileDifference ofShared(String path, Predicate<ObjectKey> isOwn, long from, long to)
+            throws IOException {
+        Optional<byte[]> after = content(path, to);
+        return difference(path, withOwnOf(path, isOwn, content(path, from), after), after);
+    }
+
+    private static Comparison differing(long first, long last, List<FileDifference> files) {
         files.removeIf(file -> Arrays.equals(file.before(), file.after()));
         return new Comparison(first, last, files, List.of());
     }
@@ -66,16 +85,21 @@ record GuestComparison(
         return new FileDifference(path, before.orElse(null), path, after.orElse(null));
     }
 
-    /** The later content with the guest's earlier objects; all of the earlier one if that fails. */
-    private Optional<byte[]> withOwnOf(
-            String path, Optional<byte[]> before, Optional<byte[]> after) {
+    /**
+     * The later content with the subject's earlier objects; all of the earlier one if that fails.
+     */
+    private static Optional<byte[]> withOwnOf(
+            String path,
+            Predicate<ObjectKey> isOwn,
+            Optional<byte[]> before,
+            Optional<byte[]> after) {
         Optional<ObjectFile> earlier = ObjectFile.read(path, before);
         Optional<ObjectFile> later = ObjectFile.read(path, after);
         if (earlier.isEmpty() || later.isEmpty()) {
             return before;
         }
         List<ObjectChange> all = earlier.get().changesTo(later.get());
-        List<ObjectChange> own = all.stream().filter(it -> subject.owns(it.key())).toList();
+        List<ObjectChange> own = all.stream().filter(it -> isOwn.test(it.key())).toList();
         if (own.isEmpty()) {
             return after;
         } else if (own.equals(all)) {
