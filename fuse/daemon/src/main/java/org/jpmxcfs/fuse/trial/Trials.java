@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
+import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;
@@ -420,7 +421,7 @@ public final class Trials {
                 LOG.warn("the authors of changes are not known, all are undone: {}", e.toString());
             }
         }
-        return Trial.Outcome.of(clock.millis(), covered(changed, saved, edits, states));
+        return Trial.Outcome.of(clock.millis(), covered(trial, changed, saved, edits, states));
     }
 
     /**
@@ -437,7 +438,7 @@ public final class Trials {
         List<String> changed = changed(trial, saved);
         TrialEdits edits = TrialEdits.in(past.history(ProgressListener.NONE), Stage.PENDING);
         List<TrialChange> all =
-                covered(changed, saved, edits, statesAmong(changed, trial, edits, past));
+                covered(trial, changed, saved, edits, statesAmong(changed, trial, edits, past));
         MemberChanges members = memberChanges(saved);
         for (String path : edits.paths()) {
             Optional<String> reason = whyUncovered(path, trial);
@@ -448,9 +449,16 @@ public final class Trials {
         return all;
     }
 
-    /** Every changed file is reverted, whoever has edited it, except state and membership. */
+    /**
+     * Every changed file is reverted, whoever has edited it, except state, membership and new files
+     * that cannot be made again.
+     */
     private List<TrialChange> covered(
-            List<String> changed, SavedFiles saved, TrialEdits edits, Set<String> states)
+            Trial trial,
+            List<String> changed,
+            SavedFiles saved,
+            TrialEdits edits,
+            Set<String> states)
             throws IOException {
         List<TrialChange> all = new ArrayList<>();
         for (String path : changed) {
@@ -459,6 +467,8 @@ public final class Trials {
                 reason = Optional.of("a cluster was created during the trial, and needs this file");
             } else if (states.contains(path)) {
                 reason = Optional.of("runtime state that Proxmox maintains");
+            } else if (!saved.contains(path) && whyIrreplaceable(path, trial).isPresent()) {
+                reason = whyIrreplaceable(path, trial);
             } else if (edits.isAdopted(path)) {
                 reason = Optional.of("a node has joined, and its guests need this file");
             } else if (!Names.isUtf8(path)) {
@@ -472,6 +482,23 @@ public final class Trials {
             all.add(TrialChange.of("nodes/" + name, List.of(), reason));
         }
         return all;
+    }
+
+    /**
+     * Why a new file stays. An unknown one cannot be named before it exists, but its directory can.
+     */
+    private static Optional<String> whyIrreplaceable(String path, Trial trial) {
+        String name = Names.toText(path);
+        boolean isLeftUnknown =
+                mayBeState(path, trial)
+                        && trial.paths().stream()
+                                .noneMatch(top -> !top.isEmpty() && TreePaths.isWithin(name, top));
+        return Irreplaceable.of(path)
+                .filter(kind ->
+                        kind == Irreplaceable.UNKNOWN
+                                ? isLeftUnknown
+                                : !trial.paths().contains(name))
+                .map(Irreplaceable::reason);
     }
 
     private static Optional<String> whyUncovered(String path, Trial trial) {

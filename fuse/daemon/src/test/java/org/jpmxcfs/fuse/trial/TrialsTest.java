@@ -122,6 +122,22 @@ class TrialsTest {
         assertEquals("old", text("firewall/cluster.fw"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', ''", "ceph.conf, ceph.conf", "firewall, firewall/notes"})
+    void shouldRemoveANewFileThatCannotBeMadeAgainOnlyIfItIsNamed(String named, String removed)
+            throws IOException {
+        trials.begin(ANNA, "a", LENGTH, List.of("", named));
+        for (String path : List.of("ceph.conf", "firewall/notes", "hook.sh")) {
+            write(ANNA, path, "new");
+        }
+
+        Trial.Outcome outcome = trials.undo().orElseThrow().outcome();
+
+        assertEquals(removed, String.join(" ", outcome.restored()));
+        assertEquals(3, outcome.restored().size() + outcome.kept().size());
+        assertEquals("new", text("hook.sh"));
+    }
+
     @Test
     void shouldSayThatItKeepsAFileWhoseNameIsNotUtf8() throws IOException {
         node.makeDirectory("firewall/s\u00fcd");
