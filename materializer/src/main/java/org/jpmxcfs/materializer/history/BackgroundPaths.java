@@ -69,6 +69,13 @@ public final class BackgroundPaths {
         return isOfServices(path) || OF_EDITORS.matcher(name).matches();
     }
 
+    /** Whether a program needs a file only while it saves or edits another one. */
+    public static boolean isTemporary(String path) {
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        return AtomicWrites.isTemporary(path)
+                || (OF_EDITORS.matcher(name).matches() && !name.endsWith("~"));
+    }
+
     // Names may contain any byte, also a line feed.
     private static Pattern path(String form) {
         return Pattern.compile(form, Pattern.DOTALL);

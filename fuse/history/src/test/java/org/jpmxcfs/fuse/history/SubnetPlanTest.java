@@ -9,13 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jpmxcfs.fuse.files.MountedFiles;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
-import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class SubnetPlanTest {
     void shouldFindThatAWriteOfTheFileLeavesTheIpamWithoutTheSubnet() throws IOException {
         assertEquals(
                 List.of("subnet-not-in-ipam"),
-                plan(Optional.empty()).newFindings().stream().map(Finding::code).toList());
+                plan(Optional.empty()).addedFaults().stream().map(it -> it.code().code()).toList());
     }
 
     @Test
@@ -67,6 +68,9 @@ class SubnetPlanTest {
         wanted.put("sdn/vnets.cfg", Names.toBytes("vnet: v\n\tzone z\n"));
         wanted.put("sdn/subnets.cfg", Names.toBytes("subnet: z-10.0.0.0-8\n\tvnet v\n"));
         return RestorationPlan.of(
-                wanted, new RestorationTarget(new MountedFiles(tree), api), false);
+                wanted,
+                new RestorationTarget(new MountedFiles(tree), api),
+                KeepPolicy.ofApply(Set.of()),
+                false);
     }
 }

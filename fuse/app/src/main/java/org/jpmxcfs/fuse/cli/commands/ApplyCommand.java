@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.PlanOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.files.Printable;
@@ -22,6 +23,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.git.baseline.DirectoryMerge;
 import org.jpmxcfs.fuse.history.git.baseline.Drift;
+import org.jpmxcfs.fuse.history.undo.PlanReport;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
@@ -54,7 +56,8 @@ public final class ApplyCommand extends PrintingCommand {
 
     @Option(
             names = "--prune",
-            description = "Delete files that the directory lacks, which otherwise stay.")
+            description =
+                    "Delete files that the directory lacks, except unknown files, ceph.conf and guests with disks, unless --only has their paths.")
     private boolean isPruning;
 
     @Option(
@@ -96,8 +99,13 @@ public final class ApplyCommand extends PrintingCommand {
         DirectoryMerge merge = baseline.compare(mount, isOverwriting, this::note);
         Drift drift = merge.toWrite();
         RestorationPlan plan = drift.plan(tree, isPruning);
-        show(drift);
-        plan.notes().forEach(this::note);
+        PlanReport report = PlanReport.of(plan);
+        show(drift, plan);
+        report.notes().forEach(this::note);
+        new PlanOutput(textOutput()).conclude(report);
+        if (!report.kept().isEmpty() || !report.notes().isEmpty() || !report.findings().isEmpty()) {
+            json.print(report);
+        }
         if (plan.actions().isEmpty()) {
             note("nothing to write");
             if (!isDry) {
@@ -143,16 +151,16 @@ public final class ApplyCommand extends PrintingCommand {
         return json.isWanted() ? err : out;
     }
 
-    private void show(Drift drift) {
+    private void show(Drift drift, RestorationPlan plan) {
         PrintWriter people = textOutput();
         Terminal terminal = Terminal.ofOutput();
         for (FileDifference file : drift.files()) {
             String path = Printable.path(file.pathBefore());
             if (file.after() == null && !isPruning) {
                 note(path + " is not in the directory: kept without --prune");
-                continue;
+            } else if (!plan.kept().containsKey(file.pathBefore())) {
+                file.masked().unified().forEach(line -> people.println(terminal.diffLine(line)));
             }
-            file.masked().unified().forEach(line -> people.println(terminal.diffLine(line)));
         }
         people.flush();
         err.flush();

@@ -3,10 +3,7 @@ package org.jpmxcfs.fuse.cli.commands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -26,7 +23,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Examination;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
-import org.jpmxcfs.fuse.history.undo.PlanPreview;
+import org.jpmxcfs.fuse.history.undo.PlanReport;
 import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
@@ -36,7 +33,6 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.ShellWord;
@@ -98,21 +94,7 @@ public final class RestoreCommand extends PrintingCommand {
     @Mixin private ApiOption api;
     @Mixin private JsonOption json;
 
-    /** What is restored, for programs. */
-    private record Answer(
-            boolean dryRun,
-            List<Step> actions,
-            List<String> kept,
-            Map<String, String> keptReasons,
-            List<PlanPreview.Item> items,
-            List<String> notes,
-            List<String> findings,
-            List<String> remarks) {}
-
     private record Planned(String name, Restoration restoration, List<String> warnings) {}
-
-    /** An action; its trouble is null if it has none. */
-    private record Step(String kind, String path, String trouble) {}
 
     @Override
     protected void run() throws IOException {
@@ -238,85 +220,63 @@ public final class RestoreCommand extends PrintingCommand {
                         dataDir.withJournalOf(treePath),
                         reading(),
                         history -> plan(treePath, target, history));
-        RestorationPlan plan = planned.restoration().files();
         warn(planned.warnings());
         noteWarnings();
+        Restoration restoration = planned.restoration();
+        PlanReport preview = restoration.preview();
         PrintWriter people = json.isWanted() ? err : out;
-        List<PlanPreview.Item> items = PlanPreview.of(plan);
-        List<String> findings = new ArrayList<>();
-        plan.newFindings().forEach(finding -> findings.add(finding.line()));
-        findings.addAll(plan.retiredFindings());
         // Scripts read the lines of the actions, so those stay alone on standard output.
-        new PlanOutput(isDry ? people : err).preview(items, plan.notes(), findings);
-        Map<String, String> kept = new LinkedHashMap<>();
-        plan.kept().forEach((file, reason) -> kept.put(Printable.path(file), reason));
-        kept.forEach((file, reason) -> people.println("keep     " + file + ": " + reason));
-        people.flush();
-        if (plan.actions().isEmpty()) {
+        new PlanOutput(isDry ? people : err).preview(preview);
+        if (!isDry) {
+            restoration.rehearse(preview, this::printObstacle);
+        }
+        new PlanOutput(people).conclude(preview);
+        if (restoration.files().actions().isEmpty()) {
             people.println(
                     "%s: %s, nothing to do; 'jpmxcfs undo' reverts a single change"
                             .formatted(
                                     Printable.path(planned.name()),
-                                    plan.notes().isEmpty() && plan.kept().isEmpty()
+                                    preview.notes().isEmpty() && preview.kept().isEmpty()
                                             ? "is as it was "
                                                     + (planned.warnings().isEmpty()
                                                             ? "then"
                                                             : "before the gap")
                                             : "differs only in parts that this restore keeps"));
         } else if (!isDry) {
-            planned.restoration()
-                    .rehearse((action, obstacle) ->
-                            obstacle.ifPresent(why ->
-                                    err.println(
-                                            "Cannot be restored: %s: %s"
-                                                    .formatted(
-                                                            Printable.path(action.path()), why))));
-            err.flush();
             yes.ask("Restore it?");
         }
-        List<Step> steps = carryOut(planned.restoration(), treePath, people);
-        json.print(
-                new Answer(
-                        isDry,
-                        steps,
-                        List.copyOf(kept.keySet()),
-                        kept,
-                        items,
-                        plan.notes(),
-                        findings,
-                        plan.remarks()));
-        long failed = steps.stream().filter(step -> step.trouble != null).count();
-        if (failed > 0 && !isDry) {
-            throw new UserException(
-                    "%d of %d paths could not be restored; the lines above say why"
-                            .formatted(failed, steps.size()));
-        }
-    }
-
-    private List<Step> carryOut(Restoration restoration, TreePath treePath, PrintWriter people)
-            throws IOException {
-        List<Step> steps = new ArrayList<>();
-        BiConsumer<RestorationPlan.Action, Optional<String>> report =
+        BiConsumer<RestorationPlan.Action, Optional<String>> print =
                 (action, trouble) -> {
-                    steps.add(
-                            new Step(
-                                    action.kind().word(),
-                                    Names.toText(action.path()),
-                                    trouble.orElse(null)));
                     people.println(line(action) + trouble.map(why -> ": " + why).orElse(""));
                     people.flush();
                 };
-        if (isDry) {
-            restoration.rehearse(report);
-        } else {
-            restoration.carryOut(
-                    Processes.self(), UndoPlan.numberedBy(treePath.mount().status()), report);
-        }
-        restoration.files().remarks().forEach(people::println);
+        Restoration.Report report =
+                isDry
+                        ? restoration.rehearse(preview, print)
+                        : restoration.carryOut(
+                                preview,
+                                Processes.self(),
+                                UndoPlan.numberedBy(treePath.mount().status()),
+                                print);
+        report.remarks().forEach(people::println);
         if (isDry) {
             people.println("this was a dry run: nothing was changed");
         }
-        return steps;
+        json.print(report);
+        long failed = report.actions().stream().filter(step -> step.trouble() != null).count();
+        if (failed > 0 && !isDry) {
+            throw new UserException(
+                    "%d of %d paths could not be restored; the lines above say why"
+                            .formatted(failed, report.actions().size()));
+        }
+    }
+
+    private void printObstacle(RestorationPlan.Action action, Optional<String> obstacle) {
+        obstacle.ifPresent(why ->
+                err.println(
+                        "Cannot be restored: %s: %s"
+                                .formatted(Printable.path(action.path()), why)));
+        err.flush();
     }
 
     private static String line(RestorationPlan.Action action) {

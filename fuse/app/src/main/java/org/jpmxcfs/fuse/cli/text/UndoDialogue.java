@@ -55,20 +55,22 @@ public record UndoDialogue(
 
     private void run(UndoPlan plan, Writer writer) throws IOException {
         PrintWriter people = isJson ? err : out;
-        UndoReport preview = UndoReport.preview(plan);
+        UndoReport preview = UndoReport.of(plan);
         if (!plan.isEmpty()) {
             preview.changes().forEach(change -> people.println(heading(change)));
         }
-        new PlanOutput(people).preview(preview.items(), preview.notes(), preview.findings());
+        new PlanOutput(people).preview(preview.preview());
         preview.remaining().forEach(finding -> people.println("Not repaired: " + finding));
         printStaying(people, preview.skipped());
         printCommands(people, preview.commands());
-        people.flush();
+        new PlanOutput(people).conclude(preview.preview());
         UndoReport report = preview;
         if (plan.isEmpty()) {
             report = writer.write(preview);
             people.println(
-                    !plan.skipped().isEmpty() || !plan.remaining().isEmpty()
+                    !plan.skipped().isEmpty()
+                                    || !plan.remaining().isEmpty()
+                                    || !plan.files().kept().isEmpty()
                             ? "Nothing was changed."
                             : plan.notes().contains(UndoPlan.NO_MATCH)
                                     ? "Nothing to do: nothing matched."
@@ -85,9 +87,11 @@ public record UndoDialogue(
                             .toList());
             if (report.done() && !report.written().isEmpty()) {
                 people.println(
-                        report.skipped().isEmpty()
-                                ? "Done."
-                                : "Done, except for the skipped changes.");
+                        !report.skipped().isEmpty()
+                                ? "Done, except for the skipped changes."
+                                : plan.files().kept().isEmpty()
+                                        ? "Done."
+                                        : "Done, except for the files that are kept.");
             }
             report.remarks().forEach(remark -> people.println("Note: " + remark));
         }

@@ -1,17 +1,18 @@
 package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.undo.PlanReport;
 import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
-import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
-import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.view.Meaning;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.http.WebResponse;
@@ -28,18 +29,13 @@ import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Requests that change the tree. */
 record ChangeEndpoints(ApiContext context) {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeEndpoints.class);
 
-    private record Prepared(long index, Restoration restoration, List<String> warnings) {
-        RestorationPlan plan() {
-            return restoration.files();
-        }
-    }
+    private record Prepared(long index, Restoration restoration, List<String> warnings) {}
 
     /** Plans a restoration and, unless it is a dry run, carries it out. */
     WebResponse restore(ApiRequest request) throws IOException {
@@ -56,8 +52,8 @@ record ChangeEndpoints(ApiContext context) {
         boolean isDry = StatusJson.flag(body.path("dryRun"), false);
         boolean withSecrets = StatusJson.flag(body.path(ApiRequest.WITH_PRIVATE), false);
         Prepared prepared = prepare(given, path, at, request.caller().by());
-        String digest = prepared.plan().digest();
-        if (!isDry && body.has("plan") && !body.get("plan").asString("").equals(digest)) {
+        PlanReport preview = prepared.restoration.preview();
+        if (!isDry && body.has("plan") && !body.get("plan").asString("").equals(preview.plan())) {
             throw Problem.of(
                     409,
                     "the files have changed since the preview; look at what would be done now, and"
@@ -72,36 +68,27 @@ record ChangeEndpoints(ApiContext context) {
                     Printable.path(path),
                     prepared.index);
         }
-        ObjectNode answer =
-                ApiJson.object()
-                        .put("index", prepared.index)
-                        .put("dryRun", isDry)
-                        .put("plan", digest);
-        ArrayNode kept = answer.putArray("kept");
-        ObjectNode reasons = answer.putObject("keptReasons");
-        prepared.plan()
-                .kept()
-                .forEach((file, reason) -> {
-                    kept.add(Names.toText(file));
-                    reasons.put(Names.toText(file), reason);
-                });
-        ArrayNode actions = answer.putArray("actions");
+        List<Action> actions = new ArrayList<>();
+        BiConsumer<Action, Optional<String>> collect = (action, _) -> actions.add(action);
+        Restoration.Report report =
+                isDry
+                        ? prepared.restoration.rehearse(preview, collect)
+                        : prepared.restoration.carryOut(
+                                preview,
+                                request.caller().by(),
+                                UndoPlan.numberedBy(context.status()),
+                                collect);
+        ObjectNode answer = StatusJson.tree(report).asObject().put("index", prepared.index);
         DifferenceJson differences = new DifferenceJson(withSecrets);
-        if (isDry) {
-            prepared.restoration.rehearse((action, trouble) -> {
-                ObjectNode one = add(actions, action, trouble);
-                if (action.content() != null || action.present().isPresent()) {
-                    one.set("difference", differences.of(action.difference()));
-                }
-            });
-        } else {
-            prepared.restoration.carryOut(
-                    request.caller().by(),
-                    UndoPlan.numberedBy(context.status()),
-                    (action, trouble) -> add(actions, action, trouble));
+        for (int i = 0; isDry && i < actions.size(); i++) {
+            Action action = actions.get(i);
+            if (action.wanted().isPresent() || action.present().isPresent()) {
+                answer.get("actions")
+                        .get(i)
+                        .asObject()
+                        .set("difference", differences.of(action.difference()));
+            }
         }
-        prepared.plan().notes().forEach(answer.putArray("notes")::add);
-        prepared.plan().remarks().forEach(answer.putArray("remarks")::add);
         return ApiJson.answer(StatusJson.withWarnings(answer, prepared.warnings));
     }
 
@@ -148,15 +135,6 @@ record ChangeEndpoints(ApiContext context) {
         Subject subject = meaning.subject();
         return Printable.path(
                 subject instanceof Subject.OfGuest ? meaning.spelling() : subject.file());
-    }
-
-    private static ObjectNode add(ArrayNode actions, Action action, Optional<String> trouble) {
-        return actions.addObject()
-                .put("kind", action.kind().word())
-                .put("path", Names.toText(action.path()))
-                .put("bytesBefore", action.kind() == Kind.REPLACE ? (Long) action.sizeNow() : null)
-                .put("bytesAfter", DifferenceJson.size(action.content()))
-                .put("trouble", trouble.orElse(null));
     }
 
     /** Ends the pending trial: keeps its changes, or undoes them. */

@@ -28,9 +28,10 @@ record UndoEndpoint(ApiContext context) {
                         change.asLong(),
                         by,
                         new UndoOptions(StatusJson.flag(body.path("force"), false)));
-        UndoReport report = UndoReport.preview(plan);
+        UndoReport report = UndoReport.of(plan);
         if (!StatusJson.flag(body.path("dryRun"), false)) {
-            if (body.has("plan") && !body.get("plan").asString("").equals(report.plan())) {
+            if (body.has("plan")
+                    && !body.get("plan").asString("").equals(report.preview().plan())) {
                 throw Problem.of(
                         409, "the files have changed since the preview; review the new preview");
             }

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
@@ -137,6 +138,23 @@ final class ChangeUndo {
             }
         }
         change.objects().forEach(this::lookUp);
+    }
+
+    /**
+     * The files that a user names by the ID of a change: all of them if it has only irreplaceable
+     * ones, or if it has merely brought them back from the history.
+     */
+    static List<String> filesNamedBy(Change change) {
+        List<String> paths =
+                change.files().stream()
+                        .filter(file -> !file.isDirectory() && !file.isOfGuest())
+                        .map(ChangedFile::path)
+                        .toList();
+        boolean isOnlyOfThose =
+                change.files().stream()
+                        .allMatch(
+                                it -> it.isDirectory() || Irreplaceable.of(it.path()).isPresent());
+        return isOnlyOfThose || change.head().undo().isPresent() ? paths : List.of();
     }
 
     private boolean isState(ChangedFile file) throws IOException {

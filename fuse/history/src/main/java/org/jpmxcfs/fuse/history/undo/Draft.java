@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
@@ -27,6 +28,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
 final class Draft {
     private final Draft base; // null unless this is a layer; the fields below hold only its edits
     private final RestorationTarget target;
+    private final KeepPolicy policy;
     private final GuestIds guests;
     private final ChangeCheck check; // has the files as first seen; shared by all copies
     private final SortedMap<String, Optional<byte[]>> files = new TreeMap<>();
@@ -38,9 +40,10 @@ final class Draft {
     private final List<String> notes = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
 
-    Draft(RestorationTarget target) throws IOException {
+    Draft(RestorationTarget target, KeepPolicy policy) throws IOException {
         this.base = null;
         this.target = target;
+        this.policy = policy;
         this.guests = GuestIds.of(target.files());
         this.check = new ChangeCheck(target.files());
     }
@@ -49,6 +52,7 @@ final class Draft {
     Draft(Draft base) {
         this.base = base;
         target = base.target;
+        policy = base.policy;
         guests = base.guests;
         check = base.check;
     }
@@ -216,7 +220,10 @@ final class Draft {
                                         .equals(Optional.of(it.getValue())));
     }
 
-    /** The actions that make the tree so. Each expects its file as this draft has seen it. */
+    /**
+     * The actions that make the tree so, as far as the policy allows. Each expects its file as this
+     * draft has seen it.
+     */
     RestorationPlan plan() throws IOException {
         SortedMap<String, byte[]> wanted = new TreeMap<>();
         for (Map.Entry<String, Optional<byte[]>> file : merged(null, one -> one.files).entrySet()) {
@@ -232,7 +239,8 @@ final class Draft {
                                 merged(null, one -> one.directories),
                                 ways.keySet(),
                                 merged(null, one -> one.broughtBack).keySet(),
-                                target)
+                                target,
+                                policy)
                         .returningTo(merged(null, one -> one.earlier));
         for (RestorationPlan.Action action : plan.actions()) {
             if (wanted.containsKey(action.path())) {

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.history.view.ChangeContents;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
 
@@ -55,5 +57,20 @@ final class FileVersions {
 
     Optional<byte[]> after(ChangedFile file) {
         return file.pathAfter().flatMap(_ -> loaded.get(file).after());
+    }
+
+    /**
+     * Whether two versions differ at most as Proxmox's API rewrites a file: in order and spelling.
+     */
+    static boolean haveSameSettings(String path, Optional<byte[]> one, Optional<byte[]> other) {
+        if (one.isEmpty() || other.isEmpty() || Versions.isSame(one, other)) {
+            return Versions.isSame(one, other);
+        }
+        Optional<ObjectFile> first = ObjectFile.read(path, one);
+        Optional<ObjectFile> second = ObjectFile.read(path, other);
+        return first.isPresent()
+                && second.isPresent()
+                && first.get().changesTo(second.get()).isEmpty()
+                && first.get().otherLines().equals(second.get().otherLines());
     }
 }

@@ -17,7 +17,7 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
-import org.jpmxcfs.fuse.history.undo.plan.GuestRemoval;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.past.OpenPast;
@@ -205,7 +205,7 @@ final class NewFindings {
             throws IOException {
         Map<String, String> settings = settings(draft.present(guest.toString()));
         String name = ObjectFile.keyOf(guest).toString();
-        if (draft.present(guest.toString()).filter(GuestRemoval::isProtected).isPresent()) {
+        if (draft.present(guest.toString()).filter(KeepPolicy::isProtected).isPresent()) {
             findings.add(name + ": the guest is protected from removal");
         }
         addFirewall(draft, guest.firewall(), findings);

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,37 +22,26 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
 import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
-import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /** The changes of an {@link UndoSelection}, each narrowed to its subject, with their versions. */
 final class SelectedChanges {
     /** A file under the name that it had at one time. The content is empty if there was none. */
     private record State(String path, Optional<byte[]> content) {
         boolean hasSameSettings(State other) {
-            if (content.isEmpty() || other.content.isEmpty()) {
-                return content.isEmpty() && other.content.isEmpty();
-            }
-            return path.equals(other.path)
-                    && (Versions.isSame(content, other.content) || isOnlyRewritten(other));
-        }
-
-        /** Proxmox's API writes a file in its own order and spelling. */
-        private boolean isOnlyRewritten(State other) {
-            Optional<ObjectFile> own = ObjectFile.read(path, content);
-            Optional<ObjectFile> others = ObjectFile.read(path, other.content);
-            return own.isPresent()
-                    && others.isPresent()
-                    && own.get().changesTo(others.get()).isEmpty()
-                    && own.get().otherLines().equals(others.get().otherLines());
+            return (content.isEmpty() || path.equals(other.path))
+                    && FileVersions.haveSameSettings(path, content, other.content);
         }
     }
 
@@ -63,6 +53,7 @@ final class SelectedChanges {
     private final List<Change> changes = new ArrayList<>();
     private final Set<String> notes = new TreeSet<>();
     private final Set<String> unchanged = new HashSet<>(); // see fileOf
+    private final Map<Long, Boolean> newGuests = new HashMap<>(); // see isNewGuest
 
     SelectedChanges(ChangeUndo.Context context, UndoSelection selection) throws IOException {
         this.selection = selection;
@@ -91,6 +82,59 @@ final class SelectedChanges {
     /** Sentences about what is not selected. */
     Set<String> notes() {
         return notes;
+    }
+
+    /** The entry to which their undo goes back. */
+    long startIndex() {
+        return selection
+                .filter()
+                .since()
+                .map(Moment::asIndex)
+                .filter(OptionalLong::isPresent)
+                .map(OptionalLong::getAsLong)
+                .orElseGet(() ->
+                        changes.stream()
+                                .mapToLong(it -> it.head().firstIndex() - 1)
+                                .min()
+                                .orElse(0));
+    }
+
+    /** A guest is never named: its ID, like any other filter, only narrows the selection. */
+    KeepPolicy policy() {
+        Set<String> named = new HashSet<>();
+        selection.namedPath().filter(path -> GuestPath.parse(path) == null).ifPresent(named::add);
+        if (!selection.numbers().isEmpty()) {
+            changes.forEach(change -> named.addAll(ChangeUndo.filesNamedBy(change)));
+        }
+        return new KeepPolicy(named, false, this::isNewGuest, OptionalLong.of(startIndex()));
+    }
+
+    /** Whether the selection has the creation of a present guest, or would without its subject. */
+    private boolean isNewGuest(long id) throws IOException {
+        if (!newGuests.containsKey(id)) {
+            List<Change> own = new ArrayList<>();
+            for (GuestLife life : context.view().guests().withId(id)) {
+                if (!life.isDestroyed() && !life.existsAt(startIndex())) {
+                    ChangeQuery query =
+                            ChangeQuery.of(new Subject.OfGuest(life), selection.filter());
+                    context.view().forEach(query, own::add);
+                }
+            }
+            if (!selection.numbers().isEmpty()) {
+                own.removeIf(change -> !context.selected().contains(change.head().number()));
+            }
+            newGuests.put(id, own.stream().anyMatch(change -> createsGuest(change, id)));
+        }
+        return newGuests.get(id);
+    }
+
+    static boolean createsGuest(Change change, long id) {
+        return change.files().stream()
+                .anyMatch(file -> hasId(file.pathAfter(), id) && !hasId(file.pathBefore(), id));
+    }
+
+    private static boolean hasId(Optional<String> path, long id) {
+        return path.map(GuestPath::parse).filter(guest -> guest.id() == id).isPresent();
     }
 
     ChangeUndo undoOf(Change change) throws IOException {

@@ -92,7 +92,7 @@ public record SelectionPlan(UndoPlan plan, List<Change> undone) {
             round = again.plan(new Retry(last, Set.copyOf(finished.keySet()), Map.copyOf(staying)));
         }
         round.plan.changes().forEach(change -> finished.put(change.number(), change));
-        return preview.replanned(List.copyOf(finished.values()), round.plan)
+        return UndoReport.of(List.copyOf(finished.values()), round.plan, preview.preview())
                 .with(written, remarks, trouble);
     }
 

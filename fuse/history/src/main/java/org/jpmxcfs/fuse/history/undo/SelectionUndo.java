@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static org.jpmxcfs.fuse.history.undo.SelectedChanges.createsGuest;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +18,8 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.SelectionPlan.Retry;
-import org.jpmxcfs.fuse.history.undo.plan.GuestRemoval;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
@@ -29,8 +32,8 @@ import org.jpmxcfs.materializer.views.GuestPath;
  *
  * <p>A <em>new guest</em> is one whose creation and all later changes are selected. Its changes are
  * not reversed one by one, since a resize cannot be: its configuration is removed as it is. If that
- * is refused, or if it replaces a destroyed guest that cannot come back, the guest stays, with its
- * firewall, pool and permissions.
+ * is refused, as by the {@link KeepPolicy}, or if it replaces a destroyed guest that cannot come
+ * back, the guest stays, with its firewall, pool and permissions.
  *
  * <p>Findings and the refusal of a new guest show only after later changes were planned, so the
  * planning is repeated with what it has learned. A check may read the whole tree, so the changes
@@ -47,6 +50,7 @@ final class SelectionUndo {
     private final SelectedChanges selected;
     private final List<Change> changes; // newest first
     private final SecretGuard secrets;
+    private final boolean isFirstPlan;
     private final Map<Long, NewGuest> newGuests = new HashMap<>(); // by life
 
     private NewFindings newFindings;
@@ -67,19 +71,20 @@ final class SelectionUndo {
         this.selected = new SelectedChanges(context, selection);
         this.changes = selected.all().stream().filter(it -> retry.isOpen(it.head())).toList();
         this.secrets = new SecretGuard(selection, changes);
+        this.isFirstPlan = retry.equals(Retry.NONE);
         this.stayingChanges = new HashMap<>(retry.staying());
     }
 
     SelectionPlan plan() throws IOException {
         findNewGuests();
         newFindings = new NewFindings(context.past(), changes.stream().map(Change::head).toList());
-        Draft present = new Draft(context.target());
+        Draft present = new Draft(context.target(), selected.policy());
         selected.findUnchanged(present);
         while (true) {
             int stayingCount = learnedCount();
             Draft draft = pass(present);
-            if (learnedCount() == stayingCount && !selection.isOfUser()) {
-                keepGuestsWithDisks(present, draft);
+            if (learnedCount() == stayingCount) {
+                skipKeptGuests(draft);
             }
             if (learnedCount() > stayingCount) {
                 continue;
@@ -100,23 +105,34 @@ final class SelectionUndo {
     }
 
     private SelectionPlan planOf(Draft draft, List<String> findings) throws IOException {
+        RestorationPlan files = draft.plan();
         List<Change> undone = new ArrayList<>();
+        List<Change> left = new ArrayList<>();
         List<UndoPlan.Skipped> skipped = new ArrayList<>();
         for (Outcome outcome : outcomes) {
-            ChangeHead head = outcome.change.head();
-            outcome.refusal.ifPresentOrElse(
-                    refused -> skipped.add(new UndoPlan.Skipped(head, refused)),
-                    () -> undone.add(outcome.change));
+            if (outcome.refusal.isPresent()) {
+                left.add(outcome.change);
+                skipped.add(new UndoPlan.Skipped(outcome.change.head(), outcome.refusal.get()));
+            } else if (!outcome.change.files().stream()
+                    .allMatch(file -> files.kept().containsKey(file.path()))) {
+                undone.add(outcome.change);
+            }
         }
+        List<String> notes = new ArrayList<>(draft.notes());
         if (changes.isEmpty()) {
-            draft.note(UndoPlan.NO_MATCH);
+            notes.add(UndoPlan.NO_MATCH);
+        }
+        RestoreAdvice advice =
+                new RestoreAdvice(context, selection.subject(), selected.startIndex(), changes);
+        if (isFirstPlan
+                && selection.isComplete()
+                && (!left.isEmpty() || !selected.notes().isEmpty() || advice.hasLostFiles())) {
+            advice.on(draft, left).ifPresent(notes::add);
         }
         List<ChangeHead> heads = undone.stream().map(Change::head).toList();
         List<String> remaining = RemainingFindings.of(context, undone, draft);
         return new SelectionPlan(
-                new UndoPlan(
-                        heads, skipped, draft.notes(), findings, remaining, draft.plan(), false),
-                undone);
+                new UndoPlan(heads, skipped, notes, findings, remaining, files, false), undone);
     }
 
     private void findNewGuests() throws IOException {
@@ -192,44 +208,24 @@ final class SelectionUndo {
         return draft;
     }
 
-    /** Lets the changes stay whose undo has removed a guest that has disks of its own. */
-    private void keepGuestsWithDisks(Draft present, Draft draft) throws IOException {
-        List<GuestPath> leaving = new ArrayList<>();
-        for (GuestPath guest : present.guests()) {
-            if (draft.guest(guest.id()).isEmpty() || isExchanged(guest, draft)) {
-                leaving.add(guest);
-            }
+    /** Skips the creation of each guest that the policy keeps, and so its later changes. */
+    private void skipKeptGuests(Draft draft) throws IOException {
+        if (changes.stream()
+                .flatMap(change -> change.files().stream())
+                .noneMatch(
+                        file -> file.isOfGuest() && !file.pathBefore().equals(file.pathAfter()))) {
+            return; // saves the time of a plan
         }
-        if (leaving.isEmpty()) {
-            return;
+        for (Map.Entry<String, String> kept : draft.plan().kept().entrySet()) {
+            GuestPath guest = GuestPath.parse(kept.getKey());
+            changes.stream()
+                    .filter(change -> guest != null && createsGuest(change, guest.id()))
+                    .findFirst()
+                    .ifPresent(creation ->
+                            stayingChanges.putIfAbsent(
+                                    creation.head().number(),
+                                    new RefusedException(kept.getValue(), "")));
         }
-        Set<String> held = new HashSet<>();
-        Set<Long> ids = leaving.stream().map(GuestPath::id).collect(Collectors.toSet());
-        for (GuestPath other : draft.guests()) {
-            if (!ids.contains(other.id())) {
-                draft.content(other.toString()).map(GuestRemoval::disksIn).ifPresent(held::addAll);
-            }
-        }
-        for (GuestPath guest : leaving) {
-            present.content(guest.toString())
-                    .flatMap(content -> GuestRemoval.obstacle(guest, content, held))
-                    .ifPresent(refusal -> keepNewestCreation(guest.id(), refusal));
-        }
-    }
-
-    /** Whether an earlier guest with the same id comes back in the place of one. */
-    private boolean isExchanged(GuestPath guest, Draft draft) throws IOException {
-        Optional<Long> life = draft.broughtBack(guest.id());
-        return life.isPresent()
-                && context.view().guests().withId(guest.id()).stream()
-                        .anyMatch(it -> it.life() == life.get() && it.isDestroyed());
-    }
-
-    private void keepNewestCreation(long id, RefusedException refusal) {
-        changes.stream()
-                .filter(change -> change.files().stream().anyMatch(file -> creates(file, id)))
-                .findFirst()
-                .ifPresent(change -> stayingChanges.putIfAbsent(change.head().number(), refusal));
     }
 
     /** A guest that has taken the id of a destroyed one goes only if that one comes back. */
@@ -246,20 +242,11 @@ final class SelectionUndo {
                             .formatted(ObjectFile.keyOf(destroyed), refused.reason());
             changes.stream()
                     .takeWhile(later -> later.head().number() > staying.head().number())
-                    .filter(later ->
-                            later.files().stream().anyMatch(it -> creates(it, destroyed.id())))
+                    .filter(later -> createsGuest(later, destroyed.id()))
                     .forEach(later ->
                             stayingChanges.putIfAbsent(
                                     later.head().number(), new RefusedException(reason, "")));
         }
-    }
-
-    private static boolean creates(ChangedFile file, long id) {
-        return hasId(file.pathAfter(), id) && !hasId(file.pathBefore(), id);
-    }
-
-    private static boolean hasId(Optional<String> path, long id) {
-        return path.map(GuestPath::parse).filter(guest -> guest.id() == id).isPresent();
     }
 
     /** Takes changes back in a draft, except those that bring an avoided finding. */

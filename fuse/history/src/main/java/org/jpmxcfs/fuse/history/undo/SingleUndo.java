@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,6 +16,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
@@ -72,7 +75,7 @@ final class SingleUndo {
         with.load(all);
         Change part = ChosenSettings.of(change, with.options().settings(), with.versions());
         Set<Long> takenBack = new HashSet<>();
-        Draft present = new Draft(with.target());
+        Draft present = new Draft(with.target(), policy());
         Draft before = present;
         for (Change dependent : dependents.values()) {
             ChangeUndo undo = new ChangeUndo(with, dependent, Optional.empty(), false);
@@ -83,6 +86,7 @@ final class SingleUndo {
         Draft draft = takeBack(undo, before, takenBack);
         requireNoExchange(present, draft);
         RestorationPlan files = draft.plan();
+        requireNoGuestKept(files);
         if (dependents.isEmpty() ? files.actions().isEmpty() : !draft.differsFrom(before)) {
             undo.requireUndone(before);
         }
@@ -97,6 +101,32 @@ final class SingleUndo {
         List<String> remaining =
                 isPartial || named.isPresent() ? List.of() : RemainingFindings.of(with, all, draft);
         return new UndoPlan(heads, List.of(), draft.notes(), findings, remaining, files, isPartial);
+    }
+
+    /** The user has named the change, and so the guests that it has created. */
+    private KeepPolicy policy() throws IOException {
+        Set<String> files = new HashSet<>(ChangeUndo.filesNamedBy(change));
+        named.ifPresent(files::add);
+        for (ChangedFile file : change.files()) {
+            if (file.isOfGuest()) {
+                files.add(file.path());
+                files.add(context.view().guests().of(file.guest().orElseThrow()).path().toString());
+            }
+        }
+        return new KeepPolicy(
+                files,
+                false,
+                KeepPolicy.NewGuests.NONE,
+                OptionalLong.of(change.head().firstIndex() - 1));
+    }
+
+    /** A cascade takes back all of its changes or none. */
+    private static void requireNoGuestKept(RestorationPlan files) throws RefusedException {
+        for (Map.Entry<String, String> kept : files.kept().entrySet()) {
+            if (GuestPath.parse(kept.getKey()) != null) {
+                throw new RefusedException(kept.getValue(), "");
+            }
+        }
     }
 
     private static Draft takeBack(ChangeUndo undo, Draft before, Set<Long> takenBack)

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,8 +14,6 @@ import org.jpmxcfs.log.util.RefusedException;
 /**
  * What an undo would do and what it has done, for people and programs. It shows no secret.
  *
- * @param plan identifies what it would write
- * @param findings what a forced undo breaks
  * @param remaining the findings that the changes have caused, and that outlive the undo
  * @param written the paths that were changed and read back
  * @param remarks sentences about the result, such as that a change is pending
@@ -24,11 +23,8 @@ import org.jpmxcfs.log.util.RefusedException;
 public record UndoReport(
         List<Listed> changes,
         List<Listed> skipped,
-        List<PlanPreview.Item> items,
-        List<String> notes,
-        List<String> findings,
+        @JsonUnwrapped PlanReport preview,
         List<String> remaining,
-        String plan,
         boolean done,
         List<String> written,
         List<String> remarks,
@@ -58,20 +54,17 @@ public record UndoReport(
     }
 
     /** The report before anything is written. */
-    public static UndoReport preview(UndoPlan plan) {
-        return listing(plan.changes(), plan, PlanPreview.of(plan.files()));
+    public static UndoReport of(UndoPlan plan) {
+        return of(plan.changes(), plan, PlanReport.of(plan.files(), plan.notes(), plan.findings()));
     }
 
-    private static UndoReport listing(
-            List<ChangeHead> undone, UndoPlan plan, List<PlanPreview.Item> items) {
+    /** The same if a plan is only the rest of what a preview has shown. */
+    static UndoReport of(List<ChangeHead> undone, UndoPlan plan, PlanReport preview) {
         return new UndoReport(
                 undone.stream().map(head -> Listed.of(head, null)).toList(),
                 plan.skipped().stream().map(one -> Listed.of(one.change(), one.reason())).toList(),
-                items,
-                plan.notes(),
-                plan.findings(),
+                preview,
                 plan.remaining(),
-                plan.files().digest(),
                 false,
                 List.of(),
                 List.of(),
@@ -85,11 +78,8 @@ public record UndoReport(
         return new UndoReport(
                 List.of(),
                 List.of(),
+                PlanReport.NONE,
                 List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                "",
                 false,
                 List.of(),
                 List.of(),
@@ -97,34 +87,13 @@ public record UndoReport(
                 AdvisedException.commandsOf(Stream.of(refusal)));
     }
 
-    /** This preview after Proxmox has rejected some changes, by the plan for the rest. */
-    UndoReport replanned(List<ChangeHead> undone, UndoPlan rest) {
-        UndoReport last = listing(undone, rest, items);
-        return new UndoReport(
-                last.changes,
-                last.skipped,
-                items,
-                notes,
-                findings,
-                last.remaining,
-                plan,
-                done,
-                written,
-                remarks,
-                trouble,
-                last.commands);
-    }
-
-    /** This preview with the result. */
+    /** This report with the result. */
     UndoReport with(List<Action> carriedOut, List<String> said, Optional<String> failure) {
         return new UndoReport(
                 changes,
                 skipped,
-                items,
-                notes,
-                findings,
+                preview,
                 remaining,
-                plan,
                 failure.isEmpty() && remaining.isEmpty(),
                 carriedOut.stream().map(action -> Names.toText(action.path())).toList(),
                 said,

@@ -16,10 +16,7 @@ public record UndoSelection(ChangeFilter filter, Subject subject, Set<Long> numb
         numbers = Set.copyOf(numbers);
     }
 
-    /**
-     * Whether it is all that one user did in a period. That undo cleans up after the user. Any
-     * other selection has everybody's work, so it keeps new guests that have disks.
-     */
+    /** Whether it is all that one user did in a period. */
     boolean isOfUser() {
         return filter.by().isPresent() && numbers.isEmpty();
     }

@@ -145,7 +145,7 @@ final class ClusterPortTest {
         UndoReport forward = bench.carryOut(bench.plan(undo -> undo.of(undone)));
 
         assertEquals(firewall("on 22"), bench.text(PATH));
-        assertContains("would no longer open TCP port 6000", forward.notes().toString());
+        assertContains("would no longer open TCP port 6000", forward.preview().notes().toString());
         assertContains("port 6000", bench.refusal(bench.save(PATH, firewall("off 22"))));
     }
 

@@ -158,7 +158,8 @@ class CredentialUndoTest {
         assertFalse(bench.tree().containsKey(TOKEN));
         assertEquals(SECOND, bench.text(INVITATION));
         assertTrue(
-                report.notes().contains(skipped("web-token robot", TOKEN, then)), report::toString);
+                report.preview().notes().contains(skipped("web-token robot", TOKEN, then)),
+                report::toString);
     }
 
     @Test

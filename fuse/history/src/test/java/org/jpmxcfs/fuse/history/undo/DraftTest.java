@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.log.model.Names;
@@ -30,7 +32,7 @@ class DraftTest {
     void open(@TempDir Path directory) throws IOException {
         bench = new UndoBench(directory);
         bench.save(ON_A, "cores: 2\n");
-        draft = new Draft(RestorationTarget.of(bench.files()));
+        draft = new Draft(RestorationTarget.of(bench.files()), KeepPolicy.ofApply(Set.of()));
     }
 
     @AfterEach

@@ -224,7 +224,7 @@ class GuestAdviceTest {
         ChangeFilter since = ChangeFilter.after(start, _ -> true);
 
         UndoReport report =
-                UndoReport.preview(
+                UndoReport.of(
                         bench.plan(undo ->
                                 undo.ofAll(wholeChanges(since), SelectionPlan.Retry.NONE).plan()));
 

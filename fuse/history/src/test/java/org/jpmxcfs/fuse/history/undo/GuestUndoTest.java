@@ -133,7 +133,7 @@ class GuestUndoTest {
         UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(destruction)));
 
         assertEquals(5, report.written().size(), report.toString());
-        assertContains("check that its disks exist", report.notes().toString());
+        assertContains("check that its disks exist", report.preview().notes().toString());
         assertEquals("cores: 4\nscsi1: " + DISK + "\n", bench.text(ON_A));
         assertEquals("[OPTIONS]\nenable: 1\n", bench.text("firewall/103.fw"));
         assertContains("vm: 103", bench.text("ha/resources.cfg"));

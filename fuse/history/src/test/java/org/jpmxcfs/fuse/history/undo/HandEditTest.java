@@ -139,7 +139,7 @@ class HandEditTest {
         UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(saved)));
 
         assertEquals("cores: 2\nonboot: 1\n", bench.text(VM));
-        assertContains("onbot is not restored", report.notes().toString());
+        assertContains("onbot is not restored", report.preview().notes().toString());
     }
 
     @Test

@@ -121,7 +121,7 @@ class RejectedSelectionTest {
         assertEquals(List.of(created, destroyed), numbers(report.skipped()));
         assertContains(
                 "replaced vm 101, which cannot be restored", report.skipped().getFirst().reason());
-        assertEquals(List.of(), report.notes());
+        assertEquals(List.of(), report.preview().notes());
     }
 
     @ParameterizedTest
@@ -139,7 +139,7 @@ class RejectedSelectionTest {
 
         assertEquals(
                 List.of("is removed", "comes back"),
-                report.items().stream().map(PlanPreview.Item::what).toList());
+                report.preview().items().stream().map(PlanPreview.Item::what).toList());
         assertFalse(Files.exists(requests));
         assertContains("in change " + bench.label(used), bench.refusal(storage));
         bench.undo(start);

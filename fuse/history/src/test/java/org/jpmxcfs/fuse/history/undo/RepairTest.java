@@ -149,7 +149,8 @@ class RepairTest {
 
         UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(removed)));
 
-        assertContains("because vm 103 has since been removed", report.notes().toString());
+        assertContains(
+                "because vm 103 has since been removed", report.preview().notes().toString());
         assertEquals(sorted(lines(BEN + EVE + TOKEN)), sorted(bench.text(USERS)));
     }
 
@@ -209,8 +210,11 @@ class RepairTest {
         assertTrue(report.done());
         assertEquals(List.of("jobs.cfg", USERS), report.written().stream().sorted().toList());
         assertContains("pool:shop::103::", bench.text(USERS));
-        assertContains("has since been restored from its backup", report.notes().toString());
-        assertFalse(report.notes().toString().contains("secret"), report.notes().toString());
+        assertContains(
+                "has since been restored from its backup", report.preview().notes().toString());
+        assertFalse(
+                report.preview().notes().toString().contains("secret"),
+                report.preview().notes().toString());
     }
 
     @Test

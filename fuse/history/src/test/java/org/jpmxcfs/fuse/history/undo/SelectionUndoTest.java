@@ -33,6 +33,7 @@ class SelectionUndoTest {
     private static final String GUEST = "nodes/a/qemu-server/103.conf";
     private static final String DISK = "nas:103/vm-103-disk-0.raw";
     private static final String RESIZED = "cores: 4\nscsi0: " + DISK + ",size=8G\n";
+    private static final String DISKLESS = "cores: 4\nmemory: 8\n";
     private static final String STORAGES = "nfs: nas\n\tcontent images\n";
     private static final String USERS = "user:ben@pve:1:0::::::\n";
     private static final ChangeFilter OF_TOKEN =
@@ -54,27 +55,24 @@ class SelectionUndoTest {
     }
 
     @Test
-    void shouldRemoveAResizedCloneAsAWholeAndNameItsDisks() throws IOException {
-        Map<String, String> before = bench.tree();
-        provision();
+    void shouldKeepACloneThatHasDisksAsTheUndoOfAllChangesDoes() throws IOException {
+        provision(RESIZED);
         bench.answerByApi("{\"status\":\"stopped\"}");
 
         UndoPlan plan =
                 bench.plan(undo ->
                         undo.ofAll(wholeChanges(OF_TOKEN), SelectionPlan.Retry.NONE).plan());
 
-        assertEquals(List.of(), plan.skipped());
-        assertEquals(5, plan.changes().size());
-        assertContains(DISK, plan.notes().toString());
-        assertEquals(before.get("user.cfg"), wanted(plan, "user.cfg"));
-        assertEquals("(missing)", wanted(plan, GUEST));
-        assertEquals("(missing)", wanted(plan, "firewall/103.fw"));
+        assertTrue(plan.isEmpty());
+        assertEquals(5, plan.skipped().size());
+        assertContains(
+                "vm 103 is new, and has disks; 'qm destroy 103'", plan.skipped().get(4).reason());
     }
 
     @Test
     void shouldHaveNothingLeftToDoAfterwards() throws IOException {
         Map<String, String> before = bench.tree();
-        provision();
+        provision(DISKLESS);
 
         bench.carryOut(
                 bench.plan(undo ->
@@ -90,7 +88,7 @@ class SelectionUndoTest {
 
     @Test
     void shouldLeaveARunningCloneItsFirewallAndPermissions() throws IOException {
-        provision();
+        provision(DISKLESS);
         bench.answerByApi("{\"status\":\"running\"}");
 
         UndoPlan plan =
@@ -104,8 +102,8 @@ class SelectionUndoTest {
 
     @Test
     void shouldKeepACloneThatSomebodyElseHasChanged() throws IOException {
-        provision();
-        bench.save("ben@pve", GUEST, RESIZED + "name: kept\n");
+        provision(DISKLESS);
+        bench.save("ben@pve", GUEST, DISKLESS + "name: kept\n");
 
         bench.carryOut(
                 bench.plan(undo ->
@@ -116,7 +114,7 @@ class SelectionUndoTest {
 
     @Test
     void shouldKeepACloneThatSomebodyElseHasPutUnderHaUnlessForced() throws IOException {
-        provision();
+        provision(DISKLESS);
         bench.save("ben@pve", "ha/resources.cfg", "vm: 103\n\tstate stopped\n");
         bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
 
@@ -367,10 +365,11 @@ class SelectionUndoTest {
         return Authority.create("test", new SecureRandom(), InstantSource.system());
     }
 
-    private void provision() throws IOException {
-        task("qmclone 100", "cores: 1\nscsi0: " + DISK + ",size=1G\n");
-        task("resize 103", "cores: 1\nscsi0: " + DISK + ",size=8G\n");
-        task("qmconfig 103", RESIZED);
+    private void provision(String configuration) throws IOException {
+        String smaller = configuration.replace("cores: 4", "cores: 1");
+        task("qmclone 100", smaller.replace('8', '1'));
+        task("resize 103", smaller);
+        task("qmconfig 103", configuration);
         bench.save(TOKEN, "firewall/103.fw", "[OPTIONS]\nenable: 1\n");
         bench.save(TOKEN, "user.cfg", USERS + "acl:1:/vms/103:ben@pve:PVEVMUser:\n");
     }

@@ -229,7 +229,7 @@ final class UndoBench implements AutoCloseable {
     }
 
     UndoReport carryOut(UndoPlan plan) throws IOException {
-        UndoReport report = plan.carryOut(UndoReport.preview(plan), root(), Optional.empty());
+        UndoReport report = plan.carryOut(UndoReport.of(plan), root(), Optional.empty());
         pid++;
         return report;
     }
@@ -248,7 +248,7 @@ final class UndoBench implements AutoCloseable {
                 retry -> ask(new UndoOptions(false), undo -> undo.ofAll(selection, retry));
         SelectionPlan first = planner.plan(SelectionPlan.Retry.NONE);
         UndoReport report =
-                first.carryOut(UndoReport.preview(first.plan()), root(), Optional.empty(), planner);
+                first.carryOut(UndoReport.of(first.plan()), root(), Optional.empty(), planner);
         pid++;
         return report;
     }
@@ -305,6 +305,7 @@ final class UndoBench implements AutoCloseable {
     Map<String, String> carryOut(Restoration restoration) throws IOException {
         Map<String, String> troubles = new TreeMap<>();
         restoration.carryOut(
+                restoration.preview(),
                 root(),
                 Optional.empty(),
                 (action, trouble) -> trouble.ifPresent(why -> troubles.put(action.path(), why)));

@@ -149,7 +149,8 @@ class UndoRefusalTest {
         UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(replaced)));
 
         assertEquals("cores: 4\n", bench.text(GUEST));
-        assertContains("its disks keep the data from " + source, report.notes().toString());
+        assertContains(
+                "its disks keep the data from " + source, report.preview().notes().toString());
     }
 
     @ParameterizedTest
@@ -191,7 +192,8 @@ class UndoRefusalTest {
 
         assertContains("vm 103 uses storage new", bench.refusal(created));
         UndoReport forced = bench.carryOut(bench.plan(true, undo -> undo.of(created)));
-        assertContains("103.conf, line 1: names storage new", forced.findings().toString());
+        assertContains(
+                "103.conf, line 1: names storage new", forced.preview().findings().toString());
         assertEquals(STORAGES, bench.text("storage.cfg"));
     }
 
@@ -328,11 +330,12 @@ class UndoRefusalTest {
         long replaced = bench.save("ceph.conf", conf.formatted("Fresh", 3));
         long resized = bench.save("ceph.conf", conf.formatted("Fresh", 2));
 
-        assertEquals(List.of(), bench.carryOut(bench.plan(undo -> undo.of(resized))).notes());
+        assertEquals(
+                List.of(), bench.carryOut(bench.plan(undo -> undo.of(resized))).preview().notes());
         assertEquals(
                 List.of(
                         "file ceph.conf: the undo would restore a line that contains an earlier secret"),
-                bench.carryOut(bench.plan(undo -> undo.of(replaced))).notes());
+                bench.carryOut(bench.plan(undo -> undo.of(replaced))).preview().notes());
     }
 
     @Test

@@ -179,7 +179,8 @@ class UndoSinceTest {
 
         assertEquals(before, bench.tree());
         assertContains(
-                "user ben@pve: the undo restores its earlier password", report.notes().toString());
+                "user ben@pve: the undo restores its earlier password",
+                report.preview().notes().toString());
     }
 
     @Test
@@ -235,7 +236,7 @@ class UndoSinceTest {
         UndoReport report = bench.undoAllAfter(start);
 
         assertEquals(List.of(), report.skipped());
-        assertEquals(List.of(), report.notes());
+        assertEquals(List.of(), report.preview().notes());
         assertEquals(before, bench.tree());
     }
 

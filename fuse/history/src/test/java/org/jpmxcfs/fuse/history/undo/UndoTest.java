@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.log.model.Names;
@@ -231,7 +233,7 @@ class UndoTest {
 
         assertEquals("keyboard: de\nlanguage: en\n", bench.text(OPTIONS));
         assertFalse(bench.tree().containsKey(STORAGES));
-        assertContains("user is unknown are not selected", report.notes().toString());
+        assertContains("user is unknown are not selected", report.preview().notes().toString());
         assertEquals(
                 List.of(overtaken),
                 report.skipped().stream().map(UndoReport.Listed::number).toList());
@@ -407,7 +409,7 @@ class UndoTest {
         assertEquals(
                 List.of(last + " " + agent, first + " " + agent),
                 report.changes().stream().map(one -> one.number() + " " + one.user()).toList());
-        assertEquals(List.of(), report.notes());
+        assertEquals(List.of(), report.preview().notes());
         assertEquals(List.of(), bench.preview(first));
         assertEquals(List.of(), bench.preview(last));
         assertEquals(
@@ -475,8 +477,8 @@ class UndoTest {
         long token = bench.save(path, "made-up-4\n");
 
         String shown =
-                UndoReport.preview(bench.plan(undo -> undo.of(key))).toString()
-                        + UndoReport.preview(bench.plan(undo -> undo.of(token)));
+                UndoReport.of(bench.plan(undo -> undo.of(key))).toString()
+                        + UndoReport.of(bench.plan(undo -> undo.of(token)));
         bench.save(path, "made-up-5\n");
 
         assertContains("client-key changed", shown);
@@ -487,7 +489,7 @@ class UndoTest {
     void shouldMaskSecretsInTheLinesOfAPreview() throws IOException {
         long bad = bench.save(FILE, LINES + "password=made-up\n");
 
-        String preview = UndoReport.preview(bench.plan(undo -> undo.of(bad))).toString();
+        String preview = UndoReport.of(bench.plan(undo -> undo.of(bad))).toString();
 
         assertTrue(preview.contains("-password=**********"), preview);
         assertFalse(preview.contains("made-up"), preview);
@@ -509,7 +511,11 @@ class UndoTest {
                                 new Class<?>[] {SharedFiles.class},
                                 failingWrites);
         RestorationPlan plan =
-                RestorationPlan.of(new TreeMap<>(Map.of(FILE, new byte[1])), files, false);
+                RestorationPlan.of(
+                        new TreeMap<>(Map.of(FILE, new byte[1])),
+                        RestorationTarget.of(files),
+                        KeepPolicy.ofApply(Set.of()),
+                        false);
 
         assertContains(
                 "may have made the change", plan.carryOut(plan.actions().get(0)).orElseThrow());

@@ -122,8 +122,7 @@ class ReleasedDataTest {
                     new UndoPlanner(view, past, target, ProgressListener.NONE, despiteFindings)
                             .of(view.newest(ALL, 1).getFirst().head().number());
 
-            plan.carryOut(
-                    UndoReport.preview(plan), new Author(0, 0, 1, "jpmxcfs"), Optional.empty());
+            plan.carryOut(UndoReport.of(plan), new Author(0, 0, 1, "jpmxcfs"), Optional.empty());
 
             assertEquals(
                     Optional.of(hasApiUsers() ? "keyboard: fr\n" : "nfs: nas\n\tnodes node1\n"),

@@ -4,6 +4,7 @@ import { counted } from '../text.js';
 import { pathText } from './changes.js';
 import { diff } from './diff.js';
 import { propose } from './proposal.js';
+import { caveats, success } from './report.js';
 
 /**
  * Asks whether to bring `path` back as it was at a moment.
@@ -24,20 +25,23 @@ export function proposeRestore(path, at, when, withPrivate) {
   });
 }
 
-function outcomeOf({ actions, remarks }) {
-  const failed = actions.filter(action => action.trouble);
-  const made = `${counted(actions.length - failed.length, 'change')} made`;
+function outcomeOf(report) {
+  const failed = report.actions.filter(action => action.trouble);
+  const made = `${counted(report.actions.length - failed.length, 'change')} made`;
   return failed.length
     ? { text: `Not restored: ${failed.map(({ path, trouble }) => `${path}: ${trouble}`).join('; ')} (${made}).`, isGood: false }
-    : { text: `${[`Restored: ${made}`, ...remarks].join('; ')}.`, isGood: true };
+    : success(`Restored${report.kept.length ? ' in part' : ''}: ${made}`, report);
 }
 
-function describe({ actions, keptReasons, notes }) {
+function describe(report) {
+  const { actions, kept, notes } = report;
+  const nothingToDo = kept.length || notes.length
+    ? 'Nothing to do: it differs only in parts that this restore keeps.'
+    : 'Nothing to do: it is like that now.';
   return html`
-    <p>${actions.length ? `This makes ${counted(actions.length, 'change')}.` : 'Nothing to do: it is like that now.'}</p>
+    <p>${actions.length ? `This makes ${counted(actions.length, 'change')}.` : nothingToDo}</p>
     ${actions.map(step)}
-    ${Object.entries(keptReasons).map(([path, reason]) => html`<p>${pathText(path)} is kept: ${reason}</p>`)}
-    ${notes.map(note => html`<p>Note: ${note}</p>`)}`;
+    ${caveats(report)}`;
 }
 
 function step({ kind, path, trouble, difference }) {

@@ -2,6 +2,7 @@
 import { html, nothing } from '../lib/lit-html.js';
 import { counted } from '../text.js';
 import { propose } from './proposal.js';
+import { caveats, success } from './report.js';
 
 /** The button that proposes to undo a change of /changes. */
 export function undoButton({ index, changeName }) {
@@ -14,29 +15,26 @@ export function undoButton({ index, changeName }) {
     verb: 'Undo',
     stepsOf: preview => preview.items,
     describe,
-    outcomeOf: report => ({ text: outcome(done, report), isGood: report.done }),
+    outcomeOf: report => report.done ? success(done, report) : { text: failure(report), isGood: false },
     done: `${done}.`,
   };
   return html`<button class="undo" aria-label="Undo change ${id}" @click=${() => propose(request)}>Undo…</button>`;
 }
 
-function outcome(success, { done, written, remarks, remaining, trouble }) {
-  if (done) {
-    return `${[success, ...remarks].join('; ')}.`;
-  }
+function failure({ written, remaining, trouble }) {
   return trouble
     ? `${written.length ? `Stopped after ${counted(written.length, 'file')}` : 'Not undone'}: ${trouble}`
     : `The undo was written, but does not repair all: ${remaining.join('; ')}`;
 }
 
-function describe({ items, notes, findings }) {
-  if (items.length === 0) {
+function describe(report) {
+  const { items, kept } = report;
+  if (items.length === 0 && kept.length === 0) {
     return html`<p>Nothing to do: the settings are as before this change.</p>`;
   }
   return html`
     ${items.map(({ object, what, difference }) => html`
       <p><b>${object}</b> ${what}</p>
       ${difference.length ? html`<pre>${difference.join('\n')}</pre>` : nothing}`)}
-    ${notes.map(note => html`<p>Note: ${note}</p>`)}
-    ${findings.map(finding => html`<p class="notice bad">New finding: ${finding}</p>`)}`;
+    ${caveats(report)}`;
 }

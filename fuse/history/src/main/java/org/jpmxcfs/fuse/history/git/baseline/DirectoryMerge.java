@@ -217,7 +217,7 @@ public final class DirectoryMerge {
                 requireFinished(file);
             }
         }
-        return new Drift(wanted, drift.states());
+        return new Drift(wanted, drift.states(), drift.named());
     }
 
     private void requireRightMerges() throws IOException {

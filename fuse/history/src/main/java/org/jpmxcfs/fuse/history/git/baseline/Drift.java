@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.git.MaskedSecrets;
+import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
@@ -26,8 +27,9 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  *
  * @param files those that differ, by path: before is the tree, after is the directory
  * @param states the paths of further files that differ, but are state and were not named
+ * @param named the files and directories that the user has named
  */
-public record Drift(List<FileDifference> files, Set<String> states) {
+public record Drift(List<FileDifference> files, Set<String> states, Set<String> named) {
     static Drift between(
             SharedFiles tree,
             BaselineDirectory directory,
@@ -56,7 +58,7 @@ public record Drift(List<FileDifference> files, Set<String> states) {
                         .toList();
         Set<String> states = stateFiles.among(unnamed, 0);
         files.removeIf(file -> states.contains(file.pathBefore()));
-        return new Drift(files, states);
+        return new Drift(files, states, Set.copyOf(scope.named()));
     }
 
     /** What the tree is to hold for a content of the directory. */
@@ -95,6 +97,7 @@ public record Drift(List<FileDifference> files, Set<String> states) {
                 wanted.put(file.pathBefore(), file.after());
             }
         }
-        return RestorationPlan.of(wanted, tree, isPruning);
+        return RestorationPlan.of(
+                wanted, RestorationTarget.of(tree), KeepPolicy.ofApply(named), isPruning);
     }
 }

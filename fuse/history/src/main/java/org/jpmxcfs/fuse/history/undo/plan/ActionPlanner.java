@@ -37,25 +37,33 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 final class ActionPlanner {
     private final RestorationTarget target;
     private final SharedFiles now;
+    private final KeepPolicy policy;
     private final boolean isExact;
     private final List<Action> deletions = new ArrayList<>();
     private final List<Action> actions = new ArrayList<>();
     private final Set<String> made = new HashSet<>(); // directories that were looked at
     private final Set<String> direct = new HashSet<>(); // files that need no API
     private final Set<Long> returning = new HashSet<>(); // guests, after their destruction
+    private final SortedMap<String, String> kept = new TreeMap<>(); // with reason and remedy
     private final List<String> notes = new ArrayList<>();
 
     /** If exact, a file may replace a directory, and the other way round. */
-    ActionPlanner(RestorationTarget target, boolean isExact) {
+    ActionPlanner(RestorationTarget target, KeepPolicy policy, boolean isExact) {
         this.target = target;
         this.now = target.files();
+        this.policy = policy;
         this.isExact = isExact;
+    }
+
+    RestorationTarget target() {
+        return target;
     }
 
     /** Compares prepared files with the present. A null content deletes a file. */
     RestorationPlan plan(SortedMap<String, byte[]> wanted) throws IOException {
         addAll(wanted);
-        return result(false, new TreeMap<>());
+        policy.judge(this);
+        return result();
     }
 
     /** The same for an undo, which also has directories, and may move a guest's file back. */
@@ -69,22 +77,22 @@ final class ActionPlanner {
         direct.addAll(withoutApi);
         addAll(wanted);
         addDirectories(directories);
-        return result(true, new TreeMap<>());
+        joinGuests();
+        policy.judge(this);
+        return result();
     }
 
-    /** The plan of a restore, which leaves some files as they are, each for a reason. */
-    RestorationPlan planKeeping(SortedMap<String, String> kept) throws IOException {
+    /** The plan of a restore, with the actions that were added. */
+    RestorationPlan planRestore() throws IOException {
+        joinGuests();
+        policy.judge(this);
         RenamedStorages.keepWithGuests(actions, now);
         actions.forEach(action -> notes.addAll(RevokedSecrets.returningWith(action)));
-        return result(true, kept);
+        return result();
     }
 
-    private RestorationPlan result(boolean movesGuests, SortedMap<String, String> kept)
-            throws IOException {
+    private RestorationPlan result() throws IOException {
         dropCopiedUids();
-        if (movesGuests) {
-            joinGuests();
-        }
         for (Action action : all()) {
             ClusterPort.obstacle(target, action.path(), action.present(), action.wanted())
                     .ifPresent(notes::add);
@@ -105,6 +113,25 @@ final class ActionPlanner {
     void drop(Action action) {
         actions.remove(action);
         deletions.removeIf(it -> TreePaths.isWithin(action.path(), it.path()));
+    }
+
+    /** Drops an action, and lists its file as kept. */
+    void keep(Action action, String reason) {
+        drop(action);
+        keep(action.path(), reason, action.wanted().isEmpty());
+    }
+
+    /** Lists a file as kept, with the command that removes or restores it. */
+    void keep(String path, String reason, boolean isNew) {
+        keep(path, policy.withRemedy(reason, path, isNew));
+    }
+
+    void keep(String path, String reasonAndRemedy) {
+        kept.put(path, reasonAndRemedy);
+    }
+
+    boolean isKept(String path) {
+        return kept.containsKey(path);
     }
 
     void note(String sentence) {
@@ -173,7 +200,7 @@ final class ActionPlanner {
         Set<String> leaving =
                 Stream.concat(deletions.stream(), gaining.stream())
                         .filter(action -> action.refusal().isEmpty())
-                        .map(Action::path)
+                        .map(Action::presentPath)
                         .collect(Collectors.toSet());
         Map<String, GuestPath> owners = new HashMap<>();
         for (GuestPath guest : GuestIds.of(now).paths()) {
@@ -189,12 +216,11 @@ final class ActionPlanner {
             }
             byte[] content =
                     action.present()
+                            .filter(_ -> action.kind() != Kind.EXCHANGE)
                             .map(GuestIdentity::in)
                             .orElse(GuestIdentity.NONE)
                             .writtenInto(action.content());
-            actions.set(
-                    actions.indexOf(action),
-                    new Action(action.kind(), action.path(), content, action.present()));
+            actions.set(actions.indexOf(action), action.withContent(content));
             notes.add(
                     "the earlier uid of %s is not restored, because %s has that uid"
                             .formatted(ObjectFile.keyOf(guest), ObjectFile.keyOf(owner)));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
@@ -22,7 +23,10 @@ import org.jpmxcfs.materializer.views.GuestPath;
 @FunctionalInterface
 public interface GuestHistory {
 
-    /** It is opened only if a guest is to be overwritten. The caller does not close it. */
+    /**
+     * It is opened only if a guest or an SSH key is to be overwritten. The caller does not close
+     * it.
+     */
     HistoryView view() throws IOException;
 
     /**
@@ -46,6 +50,17 @@ public interface GuestHistory {
                                                                 it.isOfGuest()
                                                                         && it.isOf(life.get())))));
         return Optional.of(changes);
+    }
+
+    /** Whether only programs other than Proxmox have changed a file after an entry. */
+    default boolean hasOnlyEditsByHand(String path, long index) throws IOException {
+        List<Change> changes = new ArrayList<>();
+        view().forEach(
+                        ChangeQuery.of(
+                                new Subject.OfPath(path), ChangeFilter.after(index, _ -> true)),
+                        changes::add);
+        return !changes.isEmpty()
+                && changes.stream().allMatch(it -> it.head().madeBy() == ChangeOrigin.OTHER);
     }
 
     /** The refusal to give the present guest what another one had after an entry. */

@@ -3,13 +3,11 @@ package org.jpmxcfs.fuse.history.undo.plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -40,8 +38,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * What a restore does with guests. One that existed then gets its past settings on the node where
- * it is now; see {@link GuestReversal}. A new one goes only if it is stopped and, unless the
- * restore is exact, has no disks.
+ * it is now; see {@link GuestReversal}. A new one goes with its firewall.
  */
 final class PastGuests {
     private final PastState then;
@@ -50,21 +47,19 @@ final class PastGuests {
     private final boolean isExact;
     private final GuestHistory history;
     private final ActionPlanner out;
-    private final KeptPaths kept;
     private final GuestIds presentGuests;
     private final Map<Long, GuestPath> pastGuests;
     private final SectionFile pastStorages;
     private final Set<Long> planned = new HashSet<>();
     private final Set<Long> moved = new TreeSet<>(); // have come here from another node
-    private final List<GuestPath> newGuests = new ArrayList<>(); // may have to stay
+    private final List<GuestPath> newGuests = new ArrayList<>();
 
     PastGuests(
             PastState then,
             RestorationTarget target,
             boolean isExact,
             GuestHistory history,
-            ActionPlanner out,
-            KeptPaths kept)
+            ActionPlanner out)
             throws IOException {
         this.then = then;
         this.target = target;
@@ -72,7 +67,6 @@ final class PastGuests {
         this.isExact = isExact;
         this.history = history;
         this.out = out;
-        this.kept = kept;
         this.presentGuests = GuestIds.of(now);
         this.pastGuests = then.guests();
         this.pastStorages = SectionFile.of(StorageTypes.PATH, then.content(StorageTypes.PATH));
@@ -87,7 +81,11 @@ final class PastGuests {
         for (long id : moved) {
             restore(id);
         }
-        removeNewGuests();
+        for (GuestPath guest : newGuests) {
+            if (then.content(guest.firewall()).isEmpty()) {
+                out.addVersion(guest.firewall(), Optional.empty());
+            }
+        }
     }
 
     /** Gives a guest that existed then its past settings. */
@@ -163,76 +161,30 @@ final class PastGuests {
         }
     }
 
-    /**
-     * Plans to delete a guest that was created since then. Returns false if it has only moved, or
-     * if {@link #finish} decides.
-     */
+    /** Plans to delete a guest that was created since then. Returns false if it stays. */
     boolean delete(GuestPath guest, byte[] content) throws IOException {
         if (pastGuests.containsKey(guest.id())) {
             moved.add(guest.id());
             return false;
-        } else if (!isExact) {
-            newGuests.add(guest);
-            return false;
         }
         try {
-            RestorationTarget.requireUnlocked(guest, content);
-            target.requireStopped(guest);
+            if (isExact) { // otherwise the policy keeps such a guest
+                RestorationTarget.requireUnlocked(guest, content);
+                target.requireStopped(guest);
+            }
         } catch (RefusedException refused) {
             out.add(
                     new Action(Kind.DELETE, guest.toString(), null, Optional.of(content))
                             .refused(refused.getMessage()));
             return false;
         }
+        newGuests.add(guest);
         out.addDeletion(guest.toString());
         return true;
     }
 
-    /** Deletes the new guests that are stopped and have no disks of their own. */
-    private void removeNewGuests() throws IOException {
-        if (newGuests.isEmpty()) {
-            return;
-        }
-        Set<String> held = disksOfOtherGuests();
-        for (GuestPath guest : newGuests) {
-            String path = guest.toString();
-            Optional<String> reason = whyKept(guest, now.read(path).orElse(new byte[0]), held);
-            if (reason.isPresent()) {
-                kept.add(path, reason.get());
-            } else {
-                out.addDeletion(path);
-                if (then.content(guest.firewall()).isEmpty()) {
-                    out.addVersion(guest.firewall(), Optional.empty());
-                }
-            }
-        }
-    }
-
-    /** The disks that the guests which are not new have after the restore. */
-    private Set<String> disksOfOtherGuests() throws IOException {
-        Map<Long, Optional<byte[]>> contents = new HashMap<>();
-        for (GuestPath guest : presentGuests.paths()) {
-            if (pastGuests.containsKey(guest.id())) {
-                contents.put(guest.id(), now.readIfFile(guest.toString()));
-            }
-        }
-        for (Action action : out.all()) {
-            GuestPath guest = GuestPath.parse(action.path());
-            if (guest != null && action.refusal().isEmpty() && action.wanted().isPresent()) {
-                contents.put(guest.id(), action.wanted());
-            }
-        }
-        return contents.values().stream()
-                .flatMap(Optional::stream)
-                .flatMap(content -> GuestRemoval.disksIn(content).stream())
-                .collect(Collectors.toSet());
-    }
-
     /** Adds the firewall, the HA resource and the permissions of a guest. */
     void restoreOtherParts(Subject.OfGuest guest) throws IOException {
-        if (staysAsNew(guest.guest().path().id())) {
-            return;
-        }
         out.addVersion(guest.firewall(), then.content(guest.firewall()));
         for (String path : Subject.OfGuest.SHARED_FILES) {
             Optional<byte[]> past = then.content(path);
@@ -260,56 +212,11 @@ final class PastGuests {
         }
     }
 
-    /** Lets the new guests that stay keep their HA resources and permissions, in unnamed files. */
-    void keepOtherParts(String named) throws IOException {
-        for (Action action : out.all()) {
-            String path = action.path();
-            if (path.equals(named) || !Subject.OfGuest.SHARED_FILES.contains(path)) {
-                continue;
-            }
-            List<ObjectChange> planned =
-                    ObjectFile.changes(path, action.present(), action.wanted());
-            Set<ObjectKey> owned = new HashSet<>();
-            for (ObjectChange edit : planned) {
-                OptionalLong id = edit.key().guest();
-                if (id.isPresent() && staysAsNew(id.getAsLong())) {
-                    owned.add(edit.key());
-                }
-            }
-            keep(action, withoutOrphans(planned, owned::contains));
-        }
-    }
-
-    private void keep(Action action, Set<ObjectKey> objects) throws IOException {
-        if (objects.isEmpty()) {
-            return;
-        }
-        try {
-            Optional<byte[]> content =
-                    FileReversal.withObjectsOf(
-                            action.path(),
-                            action.wanted(),
-                            action.present(),
-                            it -> objects.contains(it.key()));
-            out.drop(action);
-            if (!ObjectFile.changes(action.path(), action.present(), content).isEmpty()) {
-                out.addVersion(action.path(), content);
-            }
-            objects.forEach(key ->
-                    out.note(
-                            Printable.line(
-                                    key
-                                            + " is left as it is, because its guest is new and stays")));
-        } catch (ConflictException inseparable) {
-            // The preview shows what the whole earlier file does to them.
-        }
-    }
-
     /**
      * Some of the changed objects, without the permissions of the users, tokens and groups that the
      * same changes remove: the next one of that name would get them.
      */
-    private static Set<ObjectKey> withoutOrphans(
+    static Set<ObjectKey> withoutOrphans(
             List<ObjectChange> changes, Predicate<ObjectKey> isWanted) {
         List<ObjectKey> removed =
                 changes.stream()
@@ -325,38 +232,15 @@ final class PastGuests {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Whether a guest stays that did not have its id then. Nothing of the past is for it. */
-    boolean staysAsNew(long id) throws IOException {
-        Optional<GuestPath> holder = presentGuests.holder(id);
-        if (holder.isEmpty() || !pastGuests.containsKey(id)) {
-            return holder.filter(guest -> !out.isDeleted(guest.toString())).isPresent();
+    /** Whether the guest that has an id did not have it then. Nothing of the past is for it. */
+    boolean isNew(long id) throws IOException {
+        if (!pastGuests.containsKey(id)) {
+            return true;
         }
         Optional<byte[]> past = then.content(pastGuests.get(id).toString());
-        return !Versions.isSame(past, now.readIfFile(holder.get().toString()))
+        Optional<GuestPath> holder = presentGuests.holder(id);
+        return holder.isPresent()
+                && !Versions.isSame(past, now.readIfFile(holder.get().toString()))
                 && history.changesAfter(id, then.index()).isEmpty();
-    }
-
-    /** Why a new guest stays, and how to remove it; empty if its configuration can go. */
-    private Optional<String> whyKept(GuestPath guest, byte[] content, Set<String> heldByOthers)
-            throws IOException {
-        Optional<RefusedException> disks = GuestRemoval.obstacle(guest, content, heldByOthers);
-        if (disks.isPresent()) {
-            return disks.map(RefusedException::getMessage);
-        }
-        try {
-            RestorationTarget.requireUnlocked(guest, content);
-            target.requireStopped(guest);
-        } catch (RefusedException inUse) {
-            return Optional.of(inUse.reason() + "; " + GuestRemoval.advice(guest));
-        }
-        // Without the API, only the guests of this node are known to be stopped.
-        if (!target.bypassesApi() && !GuestRemoval.isProtected(content)) {
-            return Optional.empty();
-        }
-        String state = target.bypassesApi() ? "may be running" : "protected";
-        return Optional.of(
-                kept.withRemoval(
-                        guest.toString(),
-                        "%s is new, and %s".formatted(ObjectFile.keyOf(guest), state)));
     }
 }

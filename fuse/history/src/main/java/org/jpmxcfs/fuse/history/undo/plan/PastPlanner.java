@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
@@ -18,23 +18,20 @@ import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
-import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
 import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.tree.Attributes;
-import org.jpmxcfs.materializer.tree.WatchedFiles;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
- * Compares a past state with the present, for one restore. Settings that were made since go, also
- * if they have a file of their own. A new file that may be the only way to some data stays, unless
- * the restore is exact. {@link PastGuests} decides about guests.
+ * Compares a past state with the present, for one restore. All that was made since goes, as far as
+ * the {@link KeepPolicy} allows. {@link PastGuests} plans the guests.
  */
 final class PastPlanner {
     /** A past trial that came back would undo what was confirmed since then. */
@@ -50,27 +47,27 @@ final class PastPlanner {
     private static final Set<String> OF_CLUSTER =
             Set.of(CorosyncConf.PATH, TreePaths.OWN + "/ca.crt", TreePaths.OWN + "/ca.key");
 
-    /** Ceph's daemons, which no restore stops, cannot restart without it. */
-    private static final String CEPH = "ceph.conf";
-
     private final PastState then;
+    private final Subject subject;
     private final RestorationTarget target;
     private final SharedFiles now;
     private final boolean isExact;
     private final boolean hasLeftCluster;
     private final StateFiles states;
     private final ActionPlanner out;
-    private final KeptPaths kept;
+    private final GuestHistory history;
     private final PastGuests guests;
 
     PastPlanner(
             OpenPast past,
             PastState then,
+            Subject subject,
             RestorationTarget target,
             boolean isExact,
             GuestHistory history)
             throws IOException {
         this.then = then;
+        this.subject = subject;
         this.target = target;
         this.now = target.files();
         this.isExact = isExact;
@@ -79,23 +76,34 @@ final class PastPlanner {
                         && now.kind(CorosyncConf.PATH) == SharedFiles.Kind.NOTHING
                         && then.tree().find(CorosyncConf.PATH) != null;
         this.states = StateFiles.in(past);
-        this.out = new ActionPlanner(target, isExact);
-        this.kept = new KeptPaths(then.index());
-        this.guests = new PastGuests(then, target, isExact, history, out, kept);
+        this.history = history;
+        // Only an exact restore removes a guest that has disks, even one that is named.
+        Set<String> named =
+                GuestPath.parse(subject.path()) == null ? Set.of(subject.path()) : Set.of();
+        this.out =
+                new ActionPlanner(
+                        target,
+                        new KeepPolicy(named, isExact, this::isNew, OptionalLong.of(then.index())),
+                        isExact);
+        this.guests = new PastGuests(then, target, isExact, history, out);
     }
 
-    RestorationPlan plan(Subject subject) throws IOException {
+    private boolean isNew(long guest) throws IOException {
+        return guests.isNew(guest);
+    }
+
+    RestorationPlan plan() throws IOException {
         addPath(subject.path());
         guests.finish();
-        if (kept.reasons().containsKey(subject.path())) {
-            throw new UserException("nothing was restored: " + kept.reasons().get(subject.path()));
-        }
         if (subject instanceof Subject.OfGuest guest) {
             guests.restoreOtherParts(guest);
         }
-        guests.keepOtherParts(subject.path());
-        keepFirewalls(subject.path());
-        return out.planKeeping(kept.reasons());
+        keepClusterPort();
+        RestorationPlan plan = out.planRestore();
+        if (plan.kept().containsKey(subject.path())) {
+            throw new UserException("nothing was restored: " + plan.kept().get(subject.path()));
+        }
+        return plan;
     }
 
     private void addPath(String path) throws IOException {
@@ -105,7 +113,10 @@ final class PastPlanner {
             return;
         }
         SharedFiles.Kind kind = now.kind(path);
-        boolean mayGo = isExact || kind == SharedFiles.Kind.DIRECTORY || hasOnlySettings(path);
+        boolean mayGo =
+                isExact
+                        || kind == SharedFiles.Kind.DIRECTORY
+                        || (Irreplaceable.of(path).isEmpty() && !path.equals(CorosyncConf.PATH));
         if (mayGo && kind != SharedFiles.Kind.NOTHING && then.findName(path).isEmpty()) {
             delete(path);
             return;
@@ -143,9 +154,9 @@ final class PastPlanner {
             String next = ActionPlanner.below(path, child.name());
             String nextThen = ActionPlanner.below(pathThen, child.name());
             if (hasLeftCluster && OF_CLUSTER.contains(next)) {
-                kept.addRestorable(next, "this node has left its cluster since");
+                out.keep(next, "this node has left its cluster since", false);
             } else if (next.equals(CorosyncConf.PATH) && hasOtherMembers(then.content(nextThen))) {
-                kept.addRestorable(next, "nodes have joined or left the cluster since");
+                out.keep(next, "nodes have joined or left the cluster since", false);
             } else if (CredentialFile.at(next).isPresent()) {
                 if (!child.isDirectory()
                         && !Versions.isSame(then.content(nextThen), now.readIfFile(next))) {
@@ -202,13 +213,11 @@ final class PastPlanner {
             return false;
         }
         if (CredentialFile.at(path).isPresent()) {
-            kept.addNew(path, "it is a new credential of jpmxcfs");
+            out.keep(path, "it is a new credential of jpmxcfs", true);
         } else if (path.equals(CorosyncConf.PATH)) {
-            kept.add(path, "the cluster is new; 'jpmxcfs node separate' takes a node out of it");
-        } else if (isExact || hasOnlySettings(path)) {
+            out.keep(path, "the cluster is new; 'jpmxcfs node separate' takes a node out of it");
+        } else if (isExact || ChangeFilter.isInView(path)) {
             return delete(path);
-        } else if (ChangeFilter.isInView(path)) {
-            kept.addNew(path, "it is new, and may hold more than settings");
         }
         return false;
     }
@@ -222,15 +231,13 @@ final class PastPlanner {
         if (present.isEmpty() || BackgroundPaths.isOfServices(path)) {
             return present.isPresent() || BackgroundPaths.isEphemeral(path);
         }
-        if (Versions.isSame(present, past) || !states.isState(path, then.index())) {
+        if (Versions.isSame(present, past)
+                || !states.isState(path, then.index())
+                || (path.equals(Irreplaceable.AUTHORIZED_KEYS)
+                        && history.hasOnlyEditsByHand(path, then.index()))) {
             return false;
         }
-        String reason = "it is runtime state that Proxmox maintains";
-        if (past.isPresent()) {
-            kept.addRestorable(path, reason);
-        } else {
-            kept.addNew(path, reason);
-        }
+        out.keep(path, "it is runtime state that Proxmox maintains", past.isEmpty());
         return true;
     }
 
@@ -250,34 +257,12 @@ final class PastPlanner {
                 || path.startsWith(SWITCHOVER);
     }
 
-    /** Whether a restore that is not exact removes a new file. */
-    private static boolean hasOnlySettings(String path) {
-        return ObjectFile.mayHaveObjects(path)
-                || (WatchedFiles.paths().contains(path)
-                        && !BackgroundPaths.isState(path)
-                        && !path.equals(CorosyncConf.PATH)
-                        && !path.equals(CEPH));
-    }
-
-    /** Drops the actions on the firewalls that a new guest or the cluster needs, unless named. */
-    private void keepFirewalls(String named) throws IOException {
+    /** Drops the actions on the firewalls that the cluster needs, unless they are named. */
+    private void keepClusterPort() throws IOException {
         for (Action action : out.all()) {
-            String path = action.path();
-            Matcher ofGuest = FirewallFile.OF_GUEST.matcher(path);
-            Optional<String> need =
-                    ofGuest.matches() && guests.staysAsNew(Long.parseLong(ofGuest.group(1)))
-                            ? Optional.of(
-                                    "it belongs to guest %s, which is new and stays"
-                                            .formatted(ofGuest.group(1)))
-                            : ClusterPort.obstacle(target, path, action.present(), action.wanted());
-            if (need.isEmpty() || path.equals(named)) {
-                continue;
-            }
-            out.drop(action);
-            if (action.wanted().isPresent()) {
-                kept.addRestorable(path, need.get());
-            } else {
-                kept.addNew(path, need.get());
+            if (!action.path().equals(subject.path())) {
+                ClusterPort.obstacle(target, action.path(), action.present(), action.wanted())
+                        .ifPresent(reason -> out.keep(action, reason));
             }
         }
     }

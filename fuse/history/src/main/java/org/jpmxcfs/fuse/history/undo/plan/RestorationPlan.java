@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.undo.reversal.ApiUpdate;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
@@ -49,7 +48,8 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * The actions that give files an earlier or prepared content. The plan can be shown before it is
  * carried out; a file that others change in between is not written.
  *
- * <p>{@link ActionPlanner} collects the actions, and {@link PlanWriter} writes them.
+ * <p>{@link ActionPlanner} collects the actions, {@link KeepPolicy} judges them, and {@link
+ * PlanWriter} writes them.
  */
 public final class RestorationPlan {
     private final RestorationTarget target;
@@ -109,6 +109,10 @@ public final class RestorationPlan {
         /** This action in the place of a guest that another one removes or replaces. */
         Action inPlaceOf(Action source, Kind joined) {
             return new Action(joined, path, content, source.path, source.present, refusal);
+        }
+
+        Action withContent(byte[] other) {
+            return new Action(kind, path, other, presentPath, present, refusal);
         }
 
         Action refused(String why) {
@@ -208,7 +212,8 @@ public final class RestorationPlan {
             ProgressListener progress)
             throws IOException {
         try (PastState then = past.at(moment, progress)) {
-            RestorationPlan plan = new PastPlanner(past, then, now, isExact, guests).plan(subject);
+            RestorationPlan plan =
+                    new PastPlanner(past, then, subject, now, isExact, guests).plan();
             plan.actions.forEach(action -> plan.earlier.put(action.path, action.wanted()));
             return plan;
         }
@@ -219,15 +224,12 @@ public final class RestorationPlan {
      * directory.
      */
     public static RestorationPlan of(
-            SortedMap<String, byte[]> wanted, SharedFiles now, boolean isExact) throws IOException {
-        return of(wanted, RestorationTarget.of(now), isExact);
-    }
-
-    /** The same, for a tree whose guests may be changed through Proxmox's API. */
-    public static RestorationPlan of(
-            SortedMap<String, byte[]> wanted, RestorationTarget target, boolean isExact)
+            SortedMap<String, byte[]> wanted,
+            RestorationTarget target,
+            KeepPolicy policy,
+            boolean isExact)
             throws IOException {
-        return new ActionPlanner(target, isExact).plan(wanted);
+        return new ActionPlanner(target, policy, isExact).plan(wanted);
     }
 
     /**
@@ -242,9 +244,10 @@ public final class RestorationPlan {
             SortedMap<String, Boolean> directories,
             Set<String> direct,
             Set<Long> returning,
-            RestorationTarget target)
+            RestorationTarget target,
+            KeepPolicy policy)
             throws IOException {
-        return new ActionPlanner(target, false).plan(files, directories, direct, returning);
+        return new ActionPlanner(target, policy, false).plan(files, directories, direct, returning);
     }
 
     /** Notes contents that files had once. The API need not accept them again. */
@@ -262,7 +265,7 @@ public final class RestorationPlan {
         return StepOrder.of(actions(), direct, target);
     }
 
-    /** The paths that a restore leaves as they are, each with the reason and the remedy. */
+    /** The files that it leaves as they are, each with the reason and the remedy. */
     public SortedMap<String, String> kept() {
         return kept;
     }
@@ -291,15 +294,17 @@ public final class RestorationPlan {
         return List.copyOf(remarks);
     }
 
-    /** The findings of {@code check} that the tree would have afterwards, and does not have now. */
-    public List<ConfigCheck.Finding> newFindings() throws IOException {
-        return addedFaults().stream()
-                .map(ConfigFault::finding)
-                .filter(finding -> !finding.hint())
-                .toList();
+    /** A line for each finding that the tree would have afterwards, and does not have now. */
+    public List<String> newFindings() throws IOException {
+        Stream<String> ofCheck =
+                addedFaults().stream()
+                        .map(ConfigFault::finding)
+                        .filter(finding -> !finding.hint())
+                        .map(ConfigCheck.Finding::line);
+        return Stream.concat(ofCheck, retiredFindings().stream()).toList();
     }
 
-    /** The same with hints, as faults. */
+    /** The faults that {@code check} would newly find, with hints. */
     public List<ConfigFault> addedFaults() throws IOException {
         return addedFaults(new ChangeCheck(target.files()));
     }

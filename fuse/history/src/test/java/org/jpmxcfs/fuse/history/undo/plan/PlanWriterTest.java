@@ -124,10 +124,8 @@ class PlanWriterTest {
 
     private RestorationPlan detaching(RestorationTarget target) throws IOException {
         Files.writeString(guest, "virtio1: " + DISK + "\n");
-        return RestorationPlan.of(
-                new TreeMap<>(Map.of(GUEST, Names.toBytes("unused0: " + DISK + "\n"))),
-                target,
-                false);
+        return planOf(
+                new TreeMap<>(Map.of(GUEST, Names.toBytes("unused0: " + DISK + "\n"))), target);
     }
 
     @Test
@@ -158,7 +156,7 @@ class PlanWriterTest {
         target.requireStopped(GuestPath.parse(GUEST));
         SortedMap<String, byte[]> removed = new TreeMap<>();
         removed.put(GUEST, null);
-        plan = RestorationPlan.of(removed, target, false);
+        plan = planOf(removed, target);
         Files.writeString(status, "{\"status\":\"running\"}");
 
         String trouble = plan.carryOut(plan.actions().getFirst()).orElseThrow();
@@ -197,9 +195,7 @@ class PlanWriterTest {
                         fi
                         """
                                 .formatted(node, left, guest));
-        plan =
-                RestorationPlan.of(
-                        new TreeMap<>(Map.of(GUEST, Files.readAllBytes(left))), target, false);
+        plan = planOf(new TreeMap<>(Map.of(GUEST, Files.readAllBytes(left))), target);
 
         String trouble = plan.carryOut(plan.actions().getFirst()).orElse("");
 
@@ -224,7 +220,7 @@ class PlanWriterTest {
                         "[ $1 = get ] && echo '{\"status\":\"stopped\"}' && exit; echo '"
                                 + rejection
                                 + "'; exit 2");
-        plan = RestorationPlan.of(guestWithJob("j"), target, false);
+        plan = planOf(guestWithJob("j"), target);
         if (earlier != null) {
             plan.returningTo(
                     Map.of("jobs.cfg", Optional.of(Names.toBytes(earlier.replace('~', '\n')))));
@@ -243,11 +239,7 @@ class PlanWriterTest {
 
     @Test
     void shouldNotTakeBackAFileThatSomebodyElseHasWrittenMeanwhile() throws IOException {
-        plan =
-                RestorationPlan.of(
-                        guestWithJob("j"),
-                        targetWith("echo 'cores: 8' >'" + guest + "'; exit 2"),
-                        false);
+        plan = planOf(guestWithJob("j"), targetWith("echo 'cores: 8' >'" + guest + "'; exit 2"));
         List<RestorationPlan.Action> done = new ArrayList<>();
 
         String trouble = plan.carryOut(plan.actions(), done::add).orElseThrow();
@@ -275,10 +267,9 @@ class PlanWriterTest {
                                 .formatted(guest));
         byte[] wanted = Names.toBytes("cores: 2\n");
         plan =
-                RestorationPlan.of(
+                planOf(
                         new TreeMap<>(Map.of(GUEST, wanted, GUEST.replace("103", "104"), wanted)),
-                        target,
-                        false);
+                        target);
 
         String trouble = plan.carryOut(plan.actions(), _ -> {}).orElseThrow();
 
@@ -289,7 +280,7 @@ class PlanWriterTest {
     @ParameterizedTest
     @CsvSource({"1a, false", "a1b2:1, false", "a1, true"})
     void shouldPlanNoRequestForAnIdThatTheApiRejects(String id, boolean isSent) throws IOException {
-        plan = RestorationPlan.of(guestWithJob(id), targetWith("exit 2"), false);
+        plan = planOf(guestWithJob(id), targetWith("exit 2"));
 
         assertEquals(isSent, plan.steps().stream().anyMatch(step -> step.update().isPresent()));
     }
@@ -300,12 +291,11 @@ class PlanWriterTest {
         String other = "\nvzdump: k\n\tall 1\n";
         Path jobs = Files.writeString(directory.resolve("tree/jobs.cfg"), job.formatted("daily"));
         plan =
-                RestorationPlan.of(
+                planOf(
                         new TreeMap<>(Map.of("jobs.cfg", Names.toBytes(job.formatted("weekly")))),
                         targetWith(
                                 "printf 'vzdump: j\n\tschedule weekly\n%s' >'%s'"
-                                        .formatted(other, jobs)),
-                        false);
+                                        .formatted(other, jobs)));
 
         String trouble = plan.carryOut(plan.actions(), _ -> {}).orElseThrow();
 
@@ -349,11 +339,16 @@ class PlanWriterTest {
                                 .formatted(directory, GUEST, status));
         SortedMap<String, byte[]> files =
                 new TreeMap<>(Map.of(GUEST, Names.toBytes(wanted), "datacenter.cfg", new byte[1]));
-        plan = RestorationPlan.of(files, target, false);
+        plan = planOf(files, target);
         return plan.carryOut(plan.actions(), _ -> {});
     }
 
     private List<String> arguments() throws IOException {
         return Files.readAllLines(directory.resolve("arguments"));
+    }
+
+    private static RestorationPlan planOf(SortedMap<String, byte[]> files, RestorationTarget target)
+            throws IOException {
+        return RestorationPlan.of(files, target, KeepPolicy.ofApply(files.keySet()), false);
     }
 }
