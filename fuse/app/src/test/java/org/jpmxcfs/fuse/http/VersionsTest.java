@@ -228,7 +228,7 @@ class VersionsTest {
         int ofPath = client.send("POST", "/api/v1/restore", body.formatted("sdn")).statusCode();
 
         // then
-        assertEquals("sdn is taken for the path sdn; give 'vm:103' for vm 103 sdn", note);
+        assertEquals("the name sdn is taken for the path sdn; give 'vm:103' for vm 103 sdn", note);
         assertEquals(List.of(400, 200), List.of(ofLink, ofPath));
         assertEquals("# sdn/zones.cfg\n", client.get("/api/v1/file?path=" + SDN.getFirst()).body());
         assertEquals(

@@ -124,7 +124,7 @@ public record Meanings(String word, String path, List<Meaning> found, boolean is
         return others.isEmpty() || !maySee.test(chosen().file())
                 ? Optional.empty()
                 : Optional.of(
-                        "%s is taken for %s; give %s"
+                        "the name %s is taken for %s; give %s"
                                 .formatted(
                                         Printable.line(word),
                                         chosen().label(),

@@ -43,7 +43,8 @@ public record NamedChanges(ChangeQuery query, Kind kind, List<String> notes) {
         if (meanings.isExact() && history.knows(subject)) {
             if (subject instanceof Subject.OfObjects && history.isAuthor(word, all.filter())) {
                 notes.add(
-                        "--by=%s lists what this user has changed".formatted(Printable.line(word)));
+                        "to list what %s has changed, give it as the author (--by)"
+                                .formatted(Printable.line(word)));
             }
             return Optional.of(new NamedChanges(all.about(subject), Kind.SUBJECT, notes));
         }
@@ -63,7 +64,8 @@ public record NamedChanges(ChangeQuery query, Kind kind, List<String> notes) {
 
     private static NamedChanges ofAuthor(String word, String author, ChangeQuery all) {
         ChangeFilter filter = all.filter().ofAuthor(author);
-        String note = Printable.line("%s is taken for --by=%s".formatted(word, author));
+        String note =
+                Printable.line("the name %s is taken for the author %s".formatted(word, author));
         return new NamedChanges(all.withFilter(filter), Kind.AUTHOR, List.of(note));
     }
 
