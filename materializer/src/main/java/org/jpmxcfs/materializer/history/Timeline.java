@@ -201,9 +201,7 @@ public final class Timeline implements AutoCloseable {
                             found.isUncertain() || archived.isUncertain());
         }
         if (found.index() <= baseIndex()) {
-            throw new UserException(
-                    "%s: give a later time, or %d for its oldest entry"
-                            .formatted(describeBeginning(), baseIndex()));
+            throw new BeforeHistoryException(describeBeginning(), baseIndex());
         }
         // No entry needs to follow a step of the clock, so the present time is evidence, too.
         return isNextNewer(found.index(), nowMillis + TimeSearch.WAIT_MILLIS_MAX)

@@ -434,7 +434,7 @@ final class DamagedHistory {
                         history.planRestore(
                                         new Subject.OfPath(path),
                                         file.indexAfter(),
-                                        Optional.empty(),
+                                        Instant.EPOCH,
                                         target,
                                         false)
                                 .files()),

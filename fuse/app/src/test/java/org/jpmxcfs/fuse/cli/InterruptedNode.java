@@ -124,7 +124,11 @@ public final class InterruptedNode implements AutoCloseable {
 
     /** Saves a file that is no guest. */
     public void write(String path) throws IOException {
-        replace(path, "at " + nowMillis + "\n");
+        write(path, "at " + nowMillis + "\n");
+    }
+
+    public void write(String path, String text) throws IOException {
+        replace(path, text);
         noteWrite("write " + path);
     }
 
@@ -184,6 +188,16 @@ public final class InterruptedNode implements AutoCloseable {
         if (cause == Outage.PMXCFS) {
             stop();
         }
+    }
+
+    /** Takes the tree of a cluster without guests, which has its own file of this name. */
+    void join(String identity) throws IOException {
+        story.add("JOIN");
+        outage = Optional.of(Outage.STOPPED_OBSERVER);
+        server = StoredNode.open(Files.createTempDirectory(directory, "cluster"), clock);
+        guests.clear();
+        write(identity);
+        catchUp();
     }
 
     public void catchUp() throws IOException {

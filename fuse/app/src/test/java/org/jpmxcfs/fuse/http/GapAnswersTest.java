@@ -33,7 +33,7 @@ class GapAnswersTest {
             observer.begin(InterruptedNode.Outage.STOPPED_OBSERVER);
             observer.save(100);
             time = observer.now();
-            observer.write("priv/shadow.cfg");
+            observer.write("priv/shadow.cfg", "anna:$5$salt$hash:\n");
             observer.catchUp();
             observer.stop();
             node = new ServedNode(observer.data().path());
@@ -52,7 +52,12 @@ class GapAnswersTest {
         }
         HttpResponse<String> file = client.get("/api/v1/file?path=" + GUEST + "&at=" + time);
         assertTrue(file.headers().firstValue("jpmxcfs-warning").orElseThrow().contains(GAP));
-        assertTrue(client.send("POST", "/api/v1/restore", restore).body().contains(GAP));
+        String ofGuest = client.send("POST", "/api/v1/restore", restore).body();
+        assertTrue(ofGuest.contains("back to 2026-01-01 00:00 ("), ofGuest);
+        HttpResponse<String> whole =
+                client.send("POST", "/api/v1/restore", restore.replace(GUEST, ""));
+        assertEquals(409, whole.statusCode());
+        assertTrue(whole.body().contains(GAP), whole::body);
         HttpResponse<String> missing = client.get("/api/v1/tree?path=other&at=" + time);
         assertEquals(404, missing.statusCode());
         assertTrue(missing.body().contains(GAP), missing::body);

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.files;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -22,6 +23,9 @@ import org.jpmxcfs.transport.Sequencer;
  */
 public final class ClusterIdFile {
     public static final String PATH = "cluster-id";
+
+    /** These files are unique to an installation. An older pmxcfs has only the CA certificate. */
+    public static final List<String> IDENTIFYING = List.of(PATH, "pve-root-ca.pem");
 
     private static final Location AT = Location.of(PATH);
     private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";

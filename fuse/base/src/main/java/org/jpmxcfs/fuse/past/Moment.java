@@ -14,23 +14,37 @@ import org.jpmxcfs.materializer.history.PathChange;
  * Only the view knows names, so {@code HistoryReader.resolve} must replace one before it is used.
  *
  * @param isNow whether it is after the newest entry, whatever time the clock has given that
+ * @param vagueText the typed text, if it may mean another moment: a number that may be a time of
+ *     day, or a time that is still ahead today
  */
 public record Moment(
         OptionalLong asIndex,
         Optional<Instant> asTime,
         Optional<ChangeName> asName,
-        boolean isNow) {
+        boolean isNow,
+        Optional<String> vagueText) {
     public static Moment after(long index) {
-        return new Moment(OptionalLong.of(index), Optional.empty(), Optional.empty(), false);
+        return new Moment(
+                OptionalLong.of(index),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Optional.empty());
     }
 
     public static Moment after(ChangeName change) {
-        return new Moment(OptionalLong.empty(), Optional.empty(), Optional.of(change), false);
+        return new Moment(
+                OptionalLong.empty(),
+                Optional.empty(),
+                Optional.of(change),
+                false,
+                Optional.empty());
     }
 
     /** The moment after the last entry at a time. */
     public static Moment at(Instant time) {
-        return new Moment(OptionalLong.empty(), Optional.of(time), Optional.empty(), false);
+        return new Moment(
+                OptionalLong.empty(), Optional.of(time), Optional.empty(), false, Optional.empty());
     }
 
     /** The moment after a change, given by its number or its name; empty for another text. */
@@ -44,9 +58,24 @@ public record Moment(
     public static Moment parse(String text, InstantSource clock, ZoneId zone) {
         if (TimeText.isNow(text)) {
             return new Moment(
-                    OptionalLong.empty(), Optional.of(clock.instant()), Optional.empty(), true);
+                    OptionalLong.empty(),
+                    Optional.of(clock.instant()),
+                    Optional.empty(),
+                    true,
+                    Optional.empty());
         }
-        return parseChange(text).orElseGet(() -> at(new TimeText(clock, zone).parse(text)));
+        TimeText times = new TimeText(clock, zone);
+        Moment moment = parseChange(text).orElseGet(() -> at(times.parse(text)));
+        boolean isVague =
+                moment.asTime.isPresent()
+                        ? times.isAheadToday(text)
+                        : TimeText.mayBeTimeOfDay(text);
+        return new Moment(
+                moment.asIndex,
+                moment.asTime,
+                moment.asName,
+                false,
+                Optional.of(text).filter(_ -> isVague));
     }
 
     public boolean includes(PathChange change) {

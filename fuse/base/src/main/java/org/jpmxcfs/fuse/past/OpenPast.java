@@ -2,11 +2,13 @@ package org.jpmxcfs.fuse.past;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -65,7 +67,24 @@ public record OpenPast(StoredHistory stored, Timeline timeline) implements AutoC
 
     /** Finds a moment in the history. Fails if its state is lost or out of reach. */
     public PastMoment locate(Moment moment, RecordingCheck recording) throws IOException {
-        return PastMoment.of(timeline, moment, recording);
+        return PastMoment.of(timeline, moment, PastMoment.entryAt(timeline, moment), recording);
+    }
+
+    /** As {@link #locate} for a time, which may also be among lost entries. */
+    public PastMoment examine(Moment time, RecordingCheck recording) throws IOException {
+        if (time.isNow()) {
+            return locate(time, recording);
+        }
+        long millis = time.asTime().orElseThrow().toEpochMilli();
+        return PastMoment.of(timeline, time, timeline.entryAt(millis), recording);
+    }
+
+    /** The oldest state has no entry, and an election has no time; the next entry stands in. */
+    public Instant timeOf(long index) throws IOException {
+        try (JournalReader entries =
+                timeline.entriesFrom(Math.max(index, timeline.baseIndex() + 1))) {
+            return entries.nextTime().orElseGet(Instant::now);
+        }
     }
 
     /** As {@link #locate}, for a caller that shows no warnings. */

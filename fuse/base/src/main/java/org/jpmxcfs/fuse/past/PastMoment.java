@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.past;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,25 +15,28 @@ import org.jpmxcfs.materializer.history.EntryAtTime;
 import org.jpmxcfs.materializer.history.Timeline;
 
 /**
- * What the history knows about a moment; the only place that decides this.
+ * What the history knows about a moment; the only place that finds this out. A command that writes
+ * lets {@code MomentResolver} judge these facts. For one that reads:
  *
  * <ul>
  *   <li>A moment outside the history, or among entries that were lost, is refused.
  *   <li>A time whose writes were never recorded gets the state before that gap, with a warning.
  *       Such a gap reaches back to the last recorded write, so the state is often the wanted one.
  *   <li>A time around a step of a clock gets the likeliest state, with a warning.
+ *   <li>A time before a {@link TreeReplacement} gets the former tree, with a warning.
  *   <li>A state from the archive lacks HA's status, which matters only for a directory.
  * </ul>
  */
 public final class PastMoment {
     private static final int NAMED_PATHS_MAX = 5;
 
-    private static final String WRONG_CLOCK = "a clock was set back or wrong around the given time";
+    public static final String WRONG_CLOCK = "a clock was set back or wrong around the given time";
 
     private final long index;
     private final boolean hasWrongClock;
     private final boolean isArchived;
     private final Optional<UnrecordedPeriod> gap;
+    private final Optional<TreeReplacement> replacement;
 
     /** Reads something of the state at this moment. */
     @FunctionalInterface
@@ -41,16 +45,21 @@ public final class PastMoment {
     }
 
     private PastMoment(
-            long index, boolean hasWrongClock, boolean isArchived, Optional<UnrecordedPeriod> gap) {
+            long index,
+            boolean hasWrongClock,
+            boolean isArchived,
+            Optional<UnrecordedPeriod> gap,
+            Optional<TreeReplacement> replacement) {
         this.index = index;
         this.hasWrongClock = hasWrongClock;
         this.isArchived = isArchived;
         this.gap = gap;
+        this.replacement = replacement;
     }
 
-    static PastMoment of(Timeline timeline, Moment moment, RecordingCheck recording)
+    static PastMoment of(
+            Timeline timeline, Moment moment, EntryAtTime entry, RecordingCheck recording)
             throws IOException {
-        EntryAtTime entry = entryAt(timeline, moment);
         long index = entry.index();
         Optional<UnrecordedPeriod> gap =
                 moment.asTime().isEmpty()
@@ -60,7 +69,13 @@ public final class PastMoment {
         // The transfers that end a gap keep the times of their changes, and so go back, too.
         boolean hasEndedGap = gap.filter(period -> period.toMillis().isPresent()).isPresent();
         return new PastMoment(
-                index, entry.isUncertain() && !hasEndedGap, timeline.isArchived(index), gap);
+                index,
+                entry.isUncertain() && !hasEndedGap,
+                timeline.isArchived(index),
+                gap,
+                moment.asTime().isEmpty() || index == timeline.lastIndex()
+                        ? Optional.empty()
+                        : TreeReplacement.after(timeline, index));
     }
 
     static EntryAtTime entryAt(Timeline timeline, Moment moment) throws IOException {
@@ -82,7 +97,22 @@ public final class PastMoment {
         return index;
     }
 
-    /** The same for a moment that may not be given. */
+    /** The gap that contains a time. */
+    public Optional<UnrecordedPeriod> gap() {
+        return gap;
+    }
+
+    /** Present if the node had another tree at a time. */
+    public Optional<TreeReplacement> replacement() {
+        return replacement;
+    }
+
+    /** Whether the entry of a time is a guess. */
+    public boolean hasWrongClock() {
+        return hasWrongClock;
+    }
+
+    /** The index of a moment that may not be given. */
     public static OptionalLong indexOf(Optional<PastMoment> moment) {
         return moment.stream().mapToLong(PastMoment::index).findFirst();
     }
@@ -107,10 +137,13 @@ public final class PastMoment {
     private List<String> warnings(
             Optional<UnrecordedPeriod> relevantGap, Predicate<String> isNamed) {
         List<String> warnings = new ArrayList<>();
+        replacement.ifPresent(later -> warnings.add(later.words(ZoneId.systemDefault())));
         relevantGap.ifPresent(period ->
                 warnings.add(
                         "%s, so the state before the gap is used%s"
-                                .formatted(describe(period), changes(period, isNamed))));
+                                .formatted(
+                                        period.wordsOfTimeInIt(ZoneId.systemDefault()),
+                                        changes(period, isNamed))));
         if (hasWrongClock) {
             warnings.add(
                     "%s, so the state after entry %d may be that of another time; give a change ID from 'jpmxcfs history' instead"
@@ -135,9 +168,16 @@ public final class PastMoment {
         try {
             return reading.run();
         } catch (NotThereException missing) {
-            if (gap.isPresent()) {
+            if (replacement.isPresent()) {
                 throw new NotThereException(
-                        describe(gap.get()) + ", and before the gap " + missing.getMessage());
+                        replacement.get().words(ZoneId.systemDefault())
+                                + ", in which "
+                                + missing.getMessage());
+            } else if (gap.isPresent()) {
+                throw new NotThereException(
+                        gap.get().wordsOfTimeInIt(ZoneId.systemDefault())
+                                + ", and before the gap "
+                                + missing.getMessage());
             }
             throw hasWrongClock
                     ? new NotThereException(WRONG_CLOCK + ", and " + missing.getMessage())
@@ -145,27 +185,24 @@ public final class PastMoment {
         }
     }
 
-    private static String describe(UnrecordedPeriod period) {
-        return "the given time is in a gap of the history (%s)"
-                .formatted(period.words(ZoneId.systemDefault()));
-    }
-
     private static String changes(UnrecordedPeriod period, Predicate<String> isNamed) {
         if (period.hasKeptAllSettings()) {
             return "; no setting differs after the gap";
         }
         List<String> changed = period.changedPaths().stream().filter(isNamed).toList();
-        if (changed.isEmpty()) {
-            return "";
-        }
-        int unnamedCount = changed.size() - NAMED_PATHS_MAX;
-        return changed.stream()
+        return changed.isEmpty() ? "" : "; changed within the gap: " + someOf(changed);
+    }
+
+    /** The first few paths, and the number of the others. */
+    public static String someOf(Collection<String> paths) {
+        int unnamedCount = paths.size() - NAMED_PATHS_MAX;
+        return paths.stream()
                 .limit(NAMED_PATHS_MAX)
                 .map(Printable::path)
                 .collect(
                         Collectors.joining(
                                 ", ",
-                                "; changed within the gap: ",
+                                "",
                                 unnamedCount > 0 ? " and %d more".formatted(unnamedCount) : ""));
     }
 }

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.past;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -54,9 +55,7 @@ public record TimeText(InstantSource clock, ZoneId zone) {
     public Instant parse(String text) {
         ZonedDateTime now = clock.instant().atZone(zone);
         Instant time =
-                ago(text.strip(), now)
-                        .or(() -> sinceEpoch(text.strip()))
-                        .or(() -> CalendarText.parse(text, now, Optional.empty()))
+                read(text, now)
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
                                         "'" + text + "' is not a time: write " + FORMS));
@@ -76,6 +75,45 @@ public record TimeText(InstantSource clock, ZoneId zone) {
         Instant last = parse(text);
         return CalendarText.parse(text, clock.instant().atZone(zone), Optional.of(start))
                 .orElse(last);
+    }
+
+    /** Whether a text is a time, even one in the future. */
+    public boolean isTime(String text) {
+        try {
+            return read(text, clock.instant().atZone(zone)).isPresent();
+        } catch (IllegalArgumentException contradictory) {
+            return false;
+        }
+    }
+
+    /** Whether a time without a date has yet to come today, and so is read as an earlier day's. */
+    boolean isAheadToday(String text) {
+        ZonedDateTime now = clock.instant().atZone(zone);
+        return !text.toLowerCase(Locale.ROOT).contains("last")
+                && CalendarText.parse(text, now, Optional.of(now.toInstant()))
+                        .map(next -> next.atZone(zone))
+                        .filter(next -> next.isAfter(now))
+                        .filter(next -> next.toLocalDate().equals(now.toLocalDate()))
+                        .isPresent();
+    }
+
+    /** Whether a number is a time of day without its colon, such as 9, 930 or 0900. */
+    static boolean mayBeTimeOfDay(String number) {
+        return number.matches("([01]?\\d|2[0-3])([0-5]\\d)?");
+    }
+
+    /** The last time that such a number stands for. */
+    public Instant lastTimeOfDay(String number) {
+        int digits = Integer.parseInt(number) * (number.length() > 2 ? 1 : 100);
+        ZonedDateTime now = clock.instant().atZone(zone);
+        ZonedDateTime today = now.with(LocalTime.of(digits / 100, digits % 100));
+        return (today.isAfter(now) ? today.minusDays(1) : today).toInstant();
+    }
+
+    private static Optional<Instant> read(String text, ZonedDateTime now) {
+        return ago(text.strip(), now)
+                .or(() -> sinceEpoch(text.strip()))
+                .or(() -> CalendarText.parse(text, now, Optional.empty()));
     }
 
     static boolean isNow(String text) {

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.past;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ import org.jpmxcfs.materializer.tree.Tree;
  * that stand for the missing writes. The only place that decides what a gap may have hidden.
  *
  * @param toMillis empty if the gap lasts until now
+ * @param lastIndex the entry that ends its last state transfer; empty as {@code toMillis}
  * @param interruption why the node does not record now; empty for a gap that has ended
  * @param isPlanned whether all its state transfers follow a {@link PlannedStop}
  * @param changedPaths the configuration that is known to have changed within the gap
@@ -43,16 +45,19 @@ import org.jpmxcfs.materializer.tree.Tree;
  * @param writtenSettings the files of settings among the doubtful paths, in order. Such a file may
  *     have its former content again, and so hide a change that was taken back.
  * @param unchangedFiles the files that have had one version throughout the gap
+ * @param lastWrites the files whose last write in the gap is dated, with its second since 1970
  */
 public record UnrecordedPeriod(
         long fromMillis,
         OptionalLong toMillis,
+        OptionalLong lastIndex,
         Optional<String> interruption,
         boolean isPlanned,
         List<String> changedPaths,
         Set<String> doubtfulPaths,
         List<String> writtenSettings,
-        Set<String> unchangedFiles) {
+        Set<String> unchangedFiles,
+        Map<String, Long> lastWrites) {
 
     /** Enough for the firmware of a server, and for the stop of its guests. */
     private static final Duration REBOOT_MAX = Duration.ofMinutes(15);
@@ -100,12 +105,14 @@ public record UnrecordedPeriod(
             return new UnrecordedPeriod(
                     replayer.tree().root().mtime() * 1_000,
                     OptionalLong.empty(),
+                    OptionalLong.empty(),
                     Optional.of(interruption),
                     false,
                     List.of(),
                     Set.of(),
                     List.of(),
-                    Set.of());
+                    Set.of(),
+                    Map.of());
         }
     }
 
@@ -163,6 +170,7 @@ public record UnrecordedPeriod(
         return new UnrecordedPeriod(
                 fromMillis,
                 OptionalLong.of(transfers.getLast().timeMillis()),
+                OptionalLong.of(transfers.getLast().index()),
                 Optional.empty(),
                 transfers.stream()
                         .map(transfer -> transfer.takeover().begun().reason())
@@ -170,7 +178,26 @@ public record UnrecordedPeriod(
                 List.copyOf(changed),
                 doubtful,
                 doubtful.stream().filter(path -> isSetting(path, before, now)).sorted().toList(),
-                unchanged);
+                unchanged,
+                lastWrites(changed, before, fromMillis, after));
+    }
+
+    /**
+     * A deleted file has no time. Nor has one whose row is not newer than the gap's beginning: it
+     * was edited with SQL, or comes from an older database.
+     */
+    private static Map<String, Long> lastWrites(
+            Set<String> changed, Outline before, long fromMillis, Tree after) {
+        Map<String, Long> seconds = new HashMap<>();
+        for (String path : changed) {
+            Attributes file = after.find(path);
+            if (file != null
+                    && file.version() > before.version
+                    && file.mtime() * 1_000 >= fromMillis) {
+                seconds.put(path, file.mtime());
+            }
+        }
+        return seconds;
     }
 
     /**
@@ -192,10 +219,10 @@ public record UnrecordedPeriod(
                 && !AtomicWrites.isTemporary(path);
     }
 
-    /** The paths of all files of a tree, and the contents of those that Proxmox generates. */
-    private record Outline(Set<String> files, Map<String, ByteBuffer> generated) {
+    /** The version of a tree, its files, and the contents of those that Proxmox generates. */
+    private record Outline(long version, Set<String> files, Map<String, ByteBuffer> generated) {
         static Outline of(Tree tree) {
-            Outline outline = new Outline(new HashSet<>(), new HashMap<>());
+            Outline outline = new Outline(tree.version(), new HashSet<>(), new HashMap<>());
             for (Attributes node : tree.entries()) {
                 if (node.isDirectory()) {
                     continue;
@@ -216,6 +243,19 @@ public record UnrecordedPeriod(
         return unchangedFiles.stream().anyMatch(files) && doubtfulPaths.stream().noneMatch(files);
     }
 
+    /** Whether a file that changed in the gap is known to have had its last content by a time. */
+    public boolean isLastWrittenBefore(String path, Instant time) {
+        return lastWrites.getOrDefault(path, Long.MAX_VALUE) < time.getEpochSecond();
+    }
+
+    /** The files of settings that exist after the gap, and were last written from a time on. */
+    public List<String> settingsWrittenSince(Instant time) {
+        return writtenSettings.stream()
+                .filter(path -> hasSettings(path) && lastWrites.containsKey(path))
+                .filter(path -> !isLastWrittenBefore(path, time))
+                .toList();
+    }
+
     /** Whether it has ended, and no file of settings was written within it. */
     boolean hasKeptAllSettings() {
         return toMillis.isPresent() && writtenSettings.isEmpty();
@@ -228,11 +268,15 @@ public record UnrecordedPeriod(
                 && Math.abs(toMillis.getAsLong() - fromMillis) <= REBOOT_MAX.toMillis();
     }
 
-    /** Such as {@code not recorded from TIME to TIME}. */
-    String words(ZoneId zone) {
-        return toMillis.isPresent()
-                ? "not recorded " + TimeText.span(fromMillis, toMillis.getAsLong(), zone)
-                : "not recorded since %s: %s"
-                        .formatted(TimeText.withZone(fromMillis, zone), interruption.orElseThrow());
+    /** The beginning of a message about a time within it. */
+    public String wordsOfTimeInIt(ZoneId zone) {
+        String span =
+                toMillis.isPresent()
+                        ? TimeText.span(fromMillis, toMillis.getAsLong(), zone)
+                        : "since %s: %s"
+                                .formatted(
+                                        TimeText.withZone(fromMillis, zone),
+                                        interruption.orElseThrow());
+        return "the given time is in a gap of the history (not recorded %s)".formatted(span);
     }
 }

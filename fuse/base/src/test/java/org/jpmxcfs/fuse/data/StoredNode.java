@@ -28,11 +28,13 @@ import org.jpmxcfs.log.chronicle.WriteMethod;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.WholeDigest;
 import org.jpmxcfs.transport.Durability;
@@ -207,6 +209,38 @@ public final class StoredNode implements AutoCloseable {
                 InstantSource.system(),
                 System::nanoTime,
                 peers);
+    }
+
+    /** What happens to a tree. */
+    @FunctionalInterface
+    public interface Work {
+        void on(SharedFiles files) throws IOException;
+    }
+
+    /** Leaves a gap: the work is done on a copy, whose tree is then taken over. */
+    public void miss(Work unrecorded) throws IOException {
+        Path other = Files.createTempDirectory(dataDir, "missed");
+        materializer.flush();
+        LiveDatabase.copyTree(data().database(), new DataDirectory(other).database());
+        takeOver(other, unrecorded);
+    }
+
+    /** Joins a cluster: takes over a new tree, which has its own CA and what the work writes. */
+    public void join(Work ofCluster) throws IOException {
+        takeOver(
+                Files.createTempDirectory(dataDir, "cluster"),
+                files -> {
+                    files.replace("pve-root-ca.pem", Names.toBytes("CA " + lastIndex()));
+                    ofCluster.on(files);
+                });
+    }
+
+    private void takeOver(Path otherDataDir, Work work) throws IOException {
+        try (StoredNode other = open(otherDataDir)) {
+            work.on(other.files());
+            new DatabaseImport(journal, materializer, InstantSource.system())
+                    .importTree(other.materializer.tree(), 0, "");
+        }
     }
 
     /** Archives all entries. */

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,9 +21,6 @@ import org.jpmxcfs.materializer.tree.Tree;
  * @param id a hash that differs for another tree, and for a backup also for another node or machine
  */
 record BackupOrigin(String id, boolean hasGuests) {
-    /** These files are unique to an installation. An older pmxcfs has only the CA certificate. */
-    private static final List<String> IDENTIFYING = List.of(ClusterIdFile.PATH, "pve-root-ca.pem");
-
     private static final int ID_BYTES = 8;
     private static final String WITH_GUESTS = " with guests";
     private static final Pattern LABEL = Pattern.compile("([0-9a-f]+)(" + WITH_GUESTS + ")?");
@@ -50,7 +46,7 @@ record BackupOrigin(String id, boolean hasGuests) {
     }
 
     private static Optional<String> identity(Tree tree) {
-        for (String path : IDENTIFYING) {
+        for (String path : ClusterIdFile.IDENTIFYING) {
             Content content = tree.content(Location.of(path));
             String text = content == null ? "" : Names.ofBytes(content.toBytes());
             if (!text.isBlank()) {

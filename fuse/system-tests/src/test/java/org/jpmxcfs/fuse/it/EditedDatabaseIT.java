@@ -157,15 +157,15 @@ class EditedDatabaseIT {
         String past = Files.createDirectory(daemon.beside("then")).toString();
         String file = daemon.mount("storage.cfg").toString();
 
-        String restored =
-                daemon.run("restore", file, "--at=" + time, "--dry-run").requireSuccess().err();
+        CommandRun restored = daemon.run("restore", file, "--at=" + time, "--dry-run");
         String mounted =
                 daemon.runOnData("mount", past, "--at=" + time, "--node=node1")
                         .requireSuccess()
                         .err();
         daemon.run("umount", past).requireSuccess();
 
-        assertTrue(restored.contains("changed within the gap: storage.cfg"), restored);
+        assertEquals(1, restored.status(), restored::toString);
+        assertTrue(restored.err().contains("storage.cfg may have changed"), restored::toString);
         assertTrue(mounted.contains("is in a gap of the history (not recorded from "), mounted);
     }
 

@@ -85,9 +85,13 @@ class HistoryIT {
         assertTrue(diff.out().endsWith("-cores: 2\n"), diff::toString);
         assertFalse(isThereAfterDryRun);
         assertEquals("create   nodes/node1/" + config + "  9 bytes\n", restored.out());
+        assertTrue(restored.err().endsWith(" by 1 user\n"), restored::toString);
+        String age = "\\(.* ago\\)";
         assertEquals(
-                restored.err() + restored.out() + "this was a dry run: nothing was changed\n",
-                dry.out());
+                restored.err().replaceAll(age, "")
+                        + restored.out()
+                        + "this was a dry run: nothing was changed\n",
+                dry.out().replaceAll(age, ""));
         assertEquals("cores: 2\n", Files.readString(guest));
     }
 

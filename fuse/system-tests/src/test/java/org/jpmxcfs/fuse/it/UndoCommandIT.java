@@ -116,6 +116,23 @@ class UndoCommandIT {
         assertEquals(List.of(first), existing(first, second, guest, third));
     }
 
+    @Test
+    void shouldRefuseAnUncertainMomentWithACommandThatWorks() throws IOException {
+        Path file = Files.writeString(daemon.mount("uncertain.txt"), "a\n");
+
+        CommandRun refused = undo("uncertain.txt", "--since", "2020-01-01", "--yes");
+        CommandRun split = undo("--since=yesterday", "9:00", "--yes");
+
+        assertEquals(1, refused.status(), refused::toString);
+        assertTrue(split.err().contains("write --since='yesterday 9:00'"), split::toString);
+        assertTrue(Files.exists(file));
+        Matcher offered = Pattern.compile("run 'jpmxcfs (undo [^']*)'").matcher(refused.err());
+        assertTrue(offered.find(), refused::toString);
+        CommandRun done = daemon.run((offered.group(1) + " --yes").split(" ")).requireSuccess();
+        assertTrue(done.out().endsWith(" ago): 1 change by 1 user\nDone.\n"), done::toString);
+        assertFalse(Files.exists(file));
+    }
+
     private static List<Path> existing(Path... files) {
         return Stream.of(files).filter(Files::exists).toList();
     }

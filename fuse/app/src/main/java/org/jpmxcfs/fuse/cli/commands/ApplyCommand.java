@@ -102,7 +102,7 @@ public final class ApplyCommand extends PrintingCommand {
         PlanReport report = PlanReport.of(plan);
         show(drift, plan);
         report.notes().forEach(this::note);
-        new PlanOutput(textOutput()).conclude(report);
+        new PlanOutput(textOutput()).kept(report);
         if (!report.kept().isEmpty() || !report.notes().isEmpty() || !report.findings().isEmpty()) {
             json.print(report);
         }

@@ -22,7 +22,10 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Examination;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.service.CertainMoment;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.MomentResolver;
+import org.jpmxcfs.fuse.history.service.MomentResolver.Use;
 import org.jpmxcfs.fuse.history.undo.PlanReport;
 import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
@@ -94,7 +97,7 @@ public final class RestoreCommand extends PrintingCommand {
     @Mixin private ApiOption api;
     @Mixin private JsonOption json;
 
-    private record Planned(String name, Restoration restoration, List<String> warnings) {}
+    private record Planned(String name, Restoration restoration, String understood) {}
 
     @Override
     protected void run() throws IOException {
@@ -204,13 +207,16 @@ public final class RestoreCommand extends PrintingCommand {
 
     private Planned plan(TreePath treePath, RestorationTarget target, HistoryReader history)
             throws IOException {
-        PastMoment moment = history.locate(at);
-        Subject subject = subject(treePath, history, OptionalLong.of(moment.index()));
+        MomentResolver.SubjectFinder subjects =
+                index -> subject(treePath, history, OptionalLong.of(index));
+        MomentResolver resolver =
+                new MomentResolver(history, subjects, Optional.empty(), json.isWanted());
+        CertainMoment moment = certain(resolver, "--at", at, Use.STATE);
+        Subject subject = subjects.after(moment.index());
         return new Planned(
                 subject.path(),
-                moment.read(() ->
-                        history.planRestore(subject, moment.index(), at.asTime(), target, isExact)),
-                history.warnings(subject, moment, any -> true));
+                history.planRestore(subject, moment.index(), moment.time(), target, isExact),
+                moment.understood(history.headsAfter(moment.index(), subject)));
     }
 
     private void restore(TreePath treePath) throws IOException {
@@ -220,27 +226,25 @@ public final class RestoreCommand extends PrintingCommand {
                         dataDir.withJournalOf(treePath),
                         reading(),
                         history -> plan(treePath, target, history));
-        warn(planned.warnings());
         noteWarnings();
         Restoration restoration = planned.restoration();
-        PlanReport preview = restoration.preview();
+        PlanReport preview = restoration.preview().withUnderstood(planned.understood());
         PrintWriter people = json.isWanted() ? err : out;
         // Scripts read the lines of the actions, so those stay alone on standard output.
-        new PlanOutput(isDry ? people : err).preview(preview);
+        PlanOutput output = new PlanOutput(isDry ? people : err);
+        output.preview(preview);
         if (!isDry) {
             restoration.rehearse(preview, this::printObstacle);
         }
-        new PlanOutput(people).conclude(preview);
+        new PlanOutput(people).kept(preview);
+        output.understood(preview);
         if (restoration.files().actions().isEmpty()) {
             people.println(
                     "%s: %s, nothing to do; 'jpmxcfs undo' reverts a single change"
                             .formatted(
                                     Printable.path(planned.name()),
                                     preview.notes().isEmpty() && preview.kept().isEmpty()
-                                            ? "is as it was "
-                                                    + (planned.warnings().isEmpty()
-                                                            ? "then"
-                                                            : "before the gap")
+                                            ? "is as it was then"
                                             : "differs only in parts that this restore keeps"));
         } else if (!isDry) {
             yes.ask("Restore it?");

@@ -23,8 +23,11 @@ import org.jpmxcfs.fuse.history.LetterCase;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.service.CertainMoment;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.Meanings;
+import org.jpmxcfs.fuse.history.service.MomentResolver;
+import org.jpmxcfs.fuse.history.service.MomentResolver.Use;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.UndoSelection;
@@ -118,6 +121,15 @@ public final class UndoCommand extends PrintingCommand {
     /** The changes that the words list, and the subject that the undo is limited to. */
     private record Arguments(List<Long> numbers, Subject subject) {}
 
+    /** The changes to undo, with the ends of their period as far as those are given. */
+    private record Selected(
+            UndoSelection changes, Optional<CertainMoment> start, Optional<CertainMoment> end) {
+        Optional<String> understood(List<ChangeHead> undone) {
+            String limit = end.map(last -> ", up to " + last.words()).orElse("");
+            return start.map(first -> first.understood(undone) + limit);
+        }
+    }
+
     @Override
     protected void run() throws IOException {
         requireBeside("--until", "--since");
@@ -159,7 +171,7 @@ public final class UndoCommand extends PrintingCommand {
         List<Long> numbers = arguments.get().numbers();
         Subject subject = arguments.get().subject();
         if (isSelection(numbers.size())) {
-            UndoSelection selection =
+            Selected selected =
                     NodeHistory.read(
                             mount.data(),
                             reading(),
@@ -173,7 +185,8 @@ public final class UndoCommand extends PrintingCommand {
                                             history.planUndo(
                                                     target,
                                                     options,
-                                                    undo -> undo.ofAll(selection, retry))),
+                                                    undo -> undo.ofAll(selected.changes, retry))),
+                    selected::understood,
                     mount.status());
             return;
         }
@@ -228,7 +241,7 @@ public final class UndoCommand extends PrintingCommand {
         }
         boolean hasSubject = changes.size() < words.size();
         List<Long> numbers = new ArrayList<>();
-        long start = history.changeAt(history.bound(since)).orElse(Long.MAX_VALUE);
+        long start = history.changeAt(history.resolve(since)).orElse(Long.MAX_VALUE);
         for (int i = 0; i < changes.size(); i++) {
             long number = history.numberOf(changes.get(i));
             Optional<ChangeHead> head = history.view().head(number);
@@ -302,25 +315,41 @@ public final class UndoCommand extends PrintingCommand {
         }
     }
 
-    private UndoSelection selection(HistoryReader history, List<Long> numbers, Subject subject)
+    private Selected selection(HistoryReader history, List<Long> numbers, Subject subject)
             throws IOException {
         Optional<String> author =
                 by.isEmpty()
                         ? by
                         : LetterCase.only(by.get(), history.view().authorNames()).or(() -> by);
+        if (since.isEmpty()) {
+            ChangeFilter ofUser = new ChangeFilter(since, until, author, _ -> true);
+            return new Selected(
+                    new UndoSelection(ofUser, subject, Set.copyOf(numbers)),
+                    Optional.empty(),
+                    Optional.empty());
+        }
+        MomentResolver resolver =
+                new MomentResolver(history, _ -> subject, author, json.isWanted());
+        CertainMoment start = certain(resolver, "--since", since.get(), Use.START);
+        Optional<CertainMoment> end =
+                until.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(certain(resolver, "--until", until.get(), Use.END));
         ChangeFilter filter =
-                new ChangeFilter(history.bound(since), history.bound(until), author, _ -> true);
-        if (subject instanceof Subject.OfObjects objects && since.isPresent()) {
+                new ChangeFilter(
+                        Optional.of(Moment.after(start.index())),
+                        end.map(last -> Moment.after(last.index())),
+                        author,
+                        _ -> true);
+        if (subject instanceof Subject.OfObjects objects) {
             requireNoAuthor(history, objects, filter);
         }
-        if (since.isPresent()) {
-            history.view().coverage().caveat(ChangeQuery.of(subject, filter)).ifPresent(this::note);
-            if (RecordingCheck.concernsList(until)) {
-                warnUnlessRecording(history.recording());
-                noteWarnings();
-            }
+        history.view().coverage().caveat(ChangeQuery.of(subject, filter)).ifPresent(this::note);
+        if (RecordingCheck.concernsList(until)) {
+            warnUnlessRecording(history.recording());
         }
-        return new UndoSelection(filter, subject, Set.copyOf(numbers));
+        noteWarnings();
+        return new Selected(new UndoSelection(filter, subject, Set.of()), Optional.of(start), end);
     }
 
     /** The name of a user may stand for the account, or for what that user has done. */

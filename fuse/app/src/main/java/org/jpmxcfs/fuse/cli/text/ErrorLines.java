@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.machine.logging.JournalStream;
 import org.jpmxcfs.log.util.FailureText;
@@ -24,7 +25,9 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
         print(
                 command.getErr(),
                 "%s; see '%s --help'"
-                        .formatted(describe(trouble), command.getCommandSpec().qualifiedName()));
+                        .formatted(
+                                SplitTime.remedy(List.of(args)).orElseGet(() -> describe(trouble)),
+                                command.getCommandSpec().qualifiedName()));
         return CommandLine.ExitCode.USAGE;
     }
 
@@ -33,7 +36,8 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
             Exception trouble, CommandLine command, ParseResult parsed) {
         PrintWriter err = command.getErr();
         if (trouble instanceof IOException || trouble instanceof UncheckedIOException) {
-            print(err, FailureText.of(trouble));
+            Optional<String> slip = SplitTime.remedy(parsed.originalArgs());
+            print(err, FailureText.of(trouble) + slip.map(remedy -> "; " + remedy).orElse(""));
         } else {
             // Only for a defect of this program, the reader needs the stack.
             print(err, "internal error, please report it with the lines below: " + trouble);

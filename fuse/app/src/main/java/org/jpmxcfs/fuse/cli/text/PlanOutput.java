@@ -23,9 +23,14 @@ public record PlanOutput(PrintWriter out) {
         out.flush();
     }
 
-    /** The lines before the question: each file that stays, and what was understood. */
-    public void conclude(PlanReport report) {
+    /** A line for each file that stays. */
+    public void kept(PlanReport report) {
         report.keptReasons().forEach((path, why) -> out.println("keep     " + path + ": " + why));
+        out.flush();
+    }
+
+    /** The last line before the question, if the plan goes back to a moment. */
+    public void understood(PlanReport report) {
         if (report.understood() != null) {
             out.println(report.understood());
         }

@@ -9,7 +9,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.service.CertainMoment;
+import org.jpmxcfs.fuse.history.service.MomentResolver;
+import org.jpmxcfs.fuse.history.service.MomentResolver.Use;
+import org.jpmxcfs.fuse.history.service.UncertainMomentException;
+import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.RecordingCheck;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.ShellWord;
@@ -108,8 +114,42 @@ public abstract class PrintingCommand implements Callable<Integer> {
 
     /** This command with its options and these quoted arguments, for a message that advises it. */
     protected final String commandWith(List<String> arguments) {
-        List<String> words = new ArrayList<>(List.of(spec.qualifiedName()));
-        words.addAll(arguments);
+        return quotedCommand(arguments, optionWords().stream());
+    }
+
+    /** Resolves the moment of an option. A refusal has the command line for each choice. */
+    protected final CertainMoment certain(
+            MomentResolver resolver, String option, Moment given, Use use) throws IOException {
+        try {
+            CertainMoment moment = resolver.resolve(given, use);
+            warn(moment.warnings());
+            return moment;
+        } catch (UncertainMomentException uncertain) {
+            throw uncertain.withCommands(value -> commandWithValue(option, value));
+        }
+    }
+
+    /** Omits {@code --yes}, because nobody has seen what the other value would write. */
+    private String commandWithValue(String option, String value) {
+        List<String> arguments =
+                spec.commandLine().getParseResult().matchedPositionalsSet().stream()
+                        .flatMap(parameter -> parameter.originalStringValues().stream())
+                        .map(ShellWord::of)
+                        .toList();
+        return quotedCommand(
+                arguments,
+                optionWords().stream()
+                        .filter(word -> !word.equals("--yes"))
+                        .map(word -> word.startsWith(option + "=") ? option + "=" + value : word));
+    }
+
+    private String quotedCommand(List<String> arguments, Stream<String> options) {
+        return Stream.concat(arguments.stream(), options)
+                .collect(Collectors.joining(" ", "'" + spec.qualifiedName() + " ", "'"));
+    }
+
+    private List<String> optionWords() {
+        List<String> words = new ArrayList<>();
         for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
             if (option.arity().max() == 0) {
                 words.add(option.longestName());
@@ -119,7 +159,7 @@ public abstract class PrintingCommand implements Callable<Integer> {
                                 words.add(option.longestName() + "=" + ShellWord.of(value)));
             }
         }
-        return "'" + String.join(" ", words) + "'";
+        return words;
     }
 
     protected final ParameterException misuse(String reason) {

@@ -3,7 +3,10 @@ package org.jpmxcfs.fuse.cli.text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.undo.DependentChangesException;
 import org.jpmxcfs.fuse.history.undo.SelectionPlan;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
@@ -35,11 +38,22 @@ public record UndoDialogue(
 
     /** Fails unless the change is undone, or would be. */
     public void run(UndoPlan plan, NodeStatus node) throws IOException {
-        run(plan, preview -> plan.carryOut(preview, Processes.self(), UndoPlan.numberedBy(node)));
+        run(
+                plan,
+                Optional.empty(),
+                preview -> plan.carryOut(preview, Processes.self(), UndoPlan.numberedBy(node)));
     }
 
-    /** Fails unless all selected changes are undone, or would be. */
-    public void run(SelectionPlan.Planner planner, NodeStatus node) throws IOException {
+    /**
+     * Fails unless all selected changes are undone, or would be.
+     *
+     * @param understood describes the period with the changes that are undone, if there is a period
+     */
+    public void run(
+            SelectionPlan.Planner planner,
+            Function<List<ChangeHead>, Optional<String>> understood,
+            NodeStatus node)
+            throws IOException {
         SelectionPlan selection;
         try {
             selection = planner.plan(SelectionPlan.Retry.NONE);
@@ -48,22 +62,25 @@ public record UndoDialogue(
         }
         run(
                 selection.plan(),
+                understood.apply(selection.plan().changes()),
                 preview ->
                         selection.carryOut(
                                 preview, Processes.self(), UndoPlan.numberedBy(node), planner));
     }
 
-    private void run(UndoPlan plan, Writer writer) throws IOException {
+    private void run(UndoPlan plan, Optional<String> understood, Writer writer) throws IOException {
         PrintWriter people = isJson ? err : out;
-        UndoReport preview = UndoReport.of(plan);
+        UndoReport preview = UndoReport.of(plan, understood.orElse(null));
         if (!plan.isEmpty()) {
             preview.changes().forEach(change -> people.println(heading(change)));
         }
-        new PlanOutput(people).preview(preview.preview());
+        PlanOutput output = new PlanOutput(people);
+        output.preview(preview.preview());
         preview.remaining().forEach(finding -> people.println("Not repaired: " + finding));
         printStaying(people, preview.skipped());
         printCommands(people, preview.commands());
-        new PlanOutput(people).conclude(preview.preview());
+        output.kept(preview.preview());
+        output.understood(preview.preview());
         UndoReport report = preview;
         if (plan.isEmpty()) {
             report = writer.write(preview);

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.history.service.LongerPathsException;
+import org.jpmxcfs.fuse.history.service.UncertainMomentException;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
@@ -90,6 +91,8 @@ public record ApiContext(
             throw Problem.of(503, unavailable.getMessage());
         } catch (BeyondHistoryException mistaken) {
             throw Problem.of(400, mistaken.getMessage());
+        } catch (UncertainMomentException uncertain) {
+            throw Problem.of(409, uncertain.getMessage());
         } catch (LongerPathsException unknown) {
             throw Problem.of(
                     404,

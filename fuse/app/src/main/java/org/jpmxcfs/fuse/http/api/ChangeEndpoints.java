@@ -8,7 +8,10 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.service.CertainMoment;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.MomentResolver;
+import org.jpmxcfs.fuse.history.service.MomentResolver.Use;
 import org.jpmxcfs.fuse.history.undo.PlanReport;
 import org.jpmxcfs.fuse.history.undo.Restoration;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
@@ -17,7 +20,6 @@ import org.jpmxcfs.fuse.history.view.Meaning;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.trial.Trial;
 import org.jpmxcfs.fuse.trial.Trials;
@@ -35,7 +37,8 @@ import tools.jackson.databind.node.ObjectNode;
 record ChangeEndpoints(ApiContext context) {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeEndpoints.class);
 
-    private record Prepared(long index, Restoration restoration, List<String> warnings) {}
+    private record Prepared(
+            long index, Restoration restoration, String understood, List<String> warnings) {}
 
     /** Plans a restoration and, unless it is a dry run, carries it out. */
     WebResponse restore(ApiRequest request) throws IOException {
@@ -52,7 +55,7 @@ record ChangeEndpoints(ApiContext context) {
         boolean isDry = StatusJson.flag(body.path("dryRun"), false);
         boolean withSecrets = StatusJson.flag(body.path(ApiRequest.WITH_PRIVATE), false);
         Prepared prepared = prepare(given, path, at, request.caller().by());
-        PlanReport preview = prepared.restoration.preview();
+        PlanReport preview = prepared.restoration.preview().withUnderstood(prepared.understood);
         if (!isDry && body.has("plan") && !body.get("plan").asString("").equals(preview.plan())) {
             throw Problem.of(
                     409,
@@ -96,14 +99,18 @@ record ChangeEndpoints(ApiContext context) {
         return context.plan(
                 by,
                 (history, now) -> {
-                    PastMoment moment = history.locate(at);
+                    MomentResolver.SubjectFinder subjects =
+                            index -> subject(given, path, index, history);
+                    CertainMoment moment =
+                            new MomentResolver(history, subjects, Optional.empty(), true)
+                                    .resolve(at, Use.STATE);
                     long index = moment.index();
-                    Subject subject = subject(given, path, index, history);
+                    Subject subject = subjects.after(index);
                     return new Prepared(
                             index,
-                            moment.read(() ->
-                                    history.planRestore(subject, index, at.asTime(), now, false)),
-                            history.warnings(subject, moment, any -> true));
+                            history.planRestore(subject, index, moment.time(), now, false),
+                            moment.understood(history.headsAfter(index, subject)),
+                            moment.warnings());
                 });
     }
 

@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.LetterCase;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.Restoration;
@@ -350,6 +351,14 @@ public final class HistoryReader implements AutoCloseable {
         return view().changeAt(moment);
     }
 
+    /** The changes of a subject that are listed after an entry. */
+    public List<ChangeHead> headsAfter(long index, Subject subject) throws IOException {
+        List<ChangeHead> heads = new ArrayList<>();
+        ChangeQuery query = ChangeQuery.of(subject, ChangeFilter.after(index, _ -> true));
+        view().forEach(query, change -> heads.add(change.head()));
+        return heads;
+    }
+
     /** The changes of a query that had begun at an entry, and end after it. */
     public List<Change> changesAcross(long index, ChangeQuery query) throws IOException {
         List<Change> found = new ArrayList<>();
@@ -552,14 +561,10 @@ public final class HistoryReader implements AutoCloseable {
     /**
      * Plans to restore a guest or a path; see {@link RestorationPlan#of}.
      *
-     * @param time the one that the user has given for the entry, if any
+     * @param time what the history shows as the time of that state
      */
     public Restoration planRestore(
-            Subject subject,
-            long index,
-            Optional<Instant> time,
-            RestorationTarget target,
-            boolean isExact)
+            Subject subject, long index, Instant time, RestorationTarget target, boolean isExact)
             throws IOException {
         OpenPast.Query<Restoration> planning =
                 past -> {

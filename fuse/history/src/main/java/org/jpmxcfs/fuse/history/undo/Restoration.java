@@ -12,7 +12,6 @@ import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
-import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.Timeline;
@@ -55,27 +54,17 @@ public record Restoration(RestorationPlan files, UndoRange range, List<String> f
         }
     }
 
-    /** The restore of the state after an entry, which is that of a time if the user gave one. */
-    public static Restoration of(
-            RestorationPlan files, Timeline timeline, long index, Optional<Instant> time)
+    /** The restore of the state after an entry, which is that of a time. */
+    public static Restoration of(RestorationPlan files, Timeline timeline, long index, Instant time)
             throws IOException {
-        Instant shown = time.isPresent() ? time.get() : timeOf(timeline, index);
         return new Restoration(
                 files,
-                UndoRange.ofRestore(index + 1, Math.max(index + 1, timeline.lastIndex()), shown),
+                UndoRange.ofRestore(index + 1, Math.max(index + 1, timeline.lastIndex()), time),
                 files.newFindings());
     }
 
     public PlanReport preview() {
         return PlanReport.of(files, files.notes(), findings);
-    }
-
-    /** The oldest state has no entry, and an election has no time; the next entry stands in. */
-    private static Instant timeOf(Timeline timeline, long index) throws IOException {
-        try (JournalReader entries =
-                timeline.entriesFrom(Math.max(index, timeline.baseIndex() + 1))) {
-            return entries.nextTime().orElseGet(Instant::now);
-        }
     }
 
     /**

@@ -58,6 +58,11 @@ public record UndoReport(
         return of(plan.changes(), plan, PlanReport.of(plan.files(), plan.notes(), plan.findings()));
     }
 
+    /** The same with the sentence that says how a moment was understood, which may be null. */
+    public static UndoReport of(UndoPlan plan, String understood) {
+        return of(plan.changes(), plan, of(plan).preview.withUnderstood(understood));
+    }
+
     /** The same if a plan is only the rest of what a preview has shown. */
     static UndoReport of(List<ChangeHead> undone, UndoPlan plan, PlanReport preview) {
         return new UndoReport(

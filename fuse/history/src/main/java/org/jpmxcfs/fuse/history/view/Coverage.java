@@ -278,6 +278,13 @@ public final class Coverage {
                 version);
     }
 
+    /** The newest step up to an entry, whose state is known even if that entry is lost. */
+    public long lastStepUpTo(long entry) throws IOException {
+        return database.number(
+                "SELECT coalesce((SELECT max(entry) FROM steps WHERE entry <= ?), base) FROM state",
+                entry);
+    }
+
     /** The last entry of the changes that had begun at an entry, or else that entry. */
     public long endOfChangesAt(long entry) throws IOException {
         return Math.max(

@@ -106,6 +106,18 @@ final class UndoBench implements AutoCloseable {
         return node.lastIndex();
     }
 
+    /** A gap in which some work was done; returns the entry that ends it. */
+    long miss(Work unrecorded) throws IOException {
+        node.miss(unrecorded::on);
+        return node.lastIndex();
+    }
+
+    /** The join of a cluster that has these files; returns the entry that ends it. */
+    long join(Work ofCluster) throws IOException {
+        node.join(ofCluster::on);
+        return node.lastIndex();
+    }
+
     long withoutAuthor(Work work) throws IOException {
         work.on(node.filesBy(Author.UNKNOWN));
         return node.lastIndex();
@@ -297,7 +309,7 @@ final class UndoBench implements AutoCloseable {
                             isExact,
                             () -> view,
                             ProgressListener.NONE);
-            return Restoration.of(files, past.timeline(), index, Optional.empty());
+            return Restoration.of(files, past.timeline(), index, past.timeOf(index));
         }
     }
 

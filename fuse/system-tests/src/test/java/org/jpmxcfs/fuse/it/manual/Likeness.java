@@ -30,7 +30,7 @@ enum Likeness {
                     + "|\\b\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?\\b"
                     + "|\\b(\\d[\\d,.]* ?([nµm]?s|min|h|d|B|bytes?|[kKMGT]i?B|%)(?!\\w) ?)+"
                     + ("|(\\b\\d+ \\(?)?" + ChangeNames.PATTERN)
-                    + "|(undo of |--at=|[Ee]ntries (up|1) to |as of entry |--known=)\\d+"
+                    + "|(undo of |--at=(entry:)?|[Ee]ntries (up|1) to |as of entry |--known=)\\d+"
                     + "|node\\d is the leader"
                     + "|\\b(pid|process|process id) \\d+|\\[\\d+]"
                     + "|\\b(?=[a-f]*\\d)[0-9a-f]{7,}\\b";
