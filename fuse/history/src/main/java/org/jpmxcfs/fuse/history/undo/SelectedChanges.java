@@ -103,7 +103,7 @@ final class SelectedChanges {
     KeepPolicy policy() {
         Set<String> named = new HashSet<>();
         selection.namedPath().filter(path -> GuestPath.parse(path) == null).ifPresent(named::add);
-        if (!selection.numbers().isEmpty()) {
+        if (!selection.isOfPeriod()) {
             changes.forEach(change -> named.addAll(ChangeUndo.filesNamedBy(change)));
         }
         return new KeepPolicy(named, false, this::isNewGuest, OptionalLong.of(startIndex()));
@@ -120,7 +120,7 @@ final class SelectedChanges {
                     context.view().forEach(query, own::add);
                 }
             }
-            if (!selection.numbers().isEmpty()) {
+            if (!selection.isOfPeriod()) {
                 own.removeIf(change -> !context.selected().contains(change.head().number()));
             }
             newGuests.put(id, own.stream().anyMatch(change -> createsGuest(change, id)));

@@ -21,14 +21,14 @@ public record UndoSelection(ChangeFilter filter, Subject subject, Set<Long> numb
         return filter.by().isPresent() && numbers.isEmpty();
     }
 
-    /** Whether it has everybody's changes in a period. */
+    /** Whether it has the changes of a period, and not listed ones. */
     boolean isOfPeriod() {
-        return filter.by().isEmpty() && numbers.isEmpty();
+        return numbers.isEmpty();
     }
 
-    /** Whether that period reaches up to the present. */
+    /** Whether it has everybody's changes up to the present. */
     boolean isComplete() {
-        return isOfPeriod() && filter.until().isEmpty();
+        return isOfPeriod() && filter.by().isEmpty() && filter.until().isEmpty();
     }
 
     /** The path that the user has given. */
