@@ -57,7 +57,8 @@ public final class ApplyCommand extends PrintingCommand {
     @Option(
             names = "--prune",
             description =
-                    "Delete files that the directory lacks, except unknown files, ceph.conf and guests with disks, unless --only has their paths.")
+                    "Delete files that the directory lacks. What cannot be made again, such as"
+                            + " ceph.conf, stays unless --only has its path.")
     private boolean isPruning;
 
     @Option(

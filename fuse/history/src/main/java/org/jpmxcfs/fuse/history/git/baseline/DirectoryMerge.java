@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.jpmxcfs.fuse.history.git.MaskedSecrets;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
+import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
 import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -217,7 +219,15 @@ public final class DirectoryMerge {
                 requireFinished(file);
             }
         }
-        return new Drift(wanted, drift.states(), drift.named());
+        // Whoever removes an unknown file from a checkout has named it, and git still has it.
+        Set<String> named = new HashSet<>(drift.named());
+        sides.forEach((path, side) -> {
+            if (side == Side.DIRECTORY
+                    && Irreplaceable.of(path).equals(Optional.of(Irreplaceable.UNKNOWN))) {
+                named.add(path);
+            }
+        });
+        return new Drift(wanted, drift.states(), named);
     }
 
     private void requireRightMerges() throws IOException {
