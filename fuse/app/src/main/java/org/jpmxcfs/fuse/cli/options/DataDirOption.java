@@ -95,13 +95,14 @@ public final class DataDirOption {
                         "%s belongs to pmxcfs; the observer's history is in %s"
                                 .formatted(data, DataDirectory.OBSERVED));
             }
+            DaemonCommands daemon =
+                    LiveMount.isLeftToPmxcfs()
+                            ? DaemonCommands.ofObserver()
+                            : DaemonCommands.of(data);
+            String remedy = "start with %s, or name another --data-dir".formatted(daemon.start());
             throw new UserException(
-                    "nothing is recorded in %s yet; start with %s, or name another --data-dir"
-                            .formatted(
-                                    data,
-                                    LiveMount.isLeftToPmxcfs()
-                                            ? DaemonCommands.ofObserver().start()
-                                            : DaemonCommands.of(data).start()));
+                    "nothing is recorded in %s yet; %s"
+                            .formatted(data, LiveMount.demoAdvice().orElse(remedy)));
         }
         return require(Files.isDirectory(data.journal()), data, data.journal() + ": no journal");
     }

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,15 @@ public record LiveMount(Path point, NodeStatus status) {
             return at(given.toAbsolutePath().normalize());
         }
         Optional<LiveMount> usual = defaultMount();
-        return usual.isPresent() ? usual.get() : at(NodeConfig.Mount.POINT_OF_SYSTEM);
+        try {
+            return usual.isPresent() ? usual.get() : at(NodeConfig.Mount.POINT_OF_SYSTEM);
+        } catch (UserException missing) {
+            throw demoAdvice()
+                    .map(advice ->
+                            new UserException(
+                                    missing.getMessage() + "; " + advice, missing.getCause()))
+                    .orElse(missing);
+        }
     }
 
     /**
@@ -163,6 +172,18 @@ public record LiveMount(Path point, NodeStatus status) {
     /** The mount of a demo that contains the working directory. */
     static Optional<Path> enclosingDemoMount() {
         return MountPoints.above(HostedRun.workingDirectory()).filter(LiveMount::isOfDemo);
+    }
+
+    /** How to choose a demo that is mounted beside this machine's own node; empty without one. */
+    static Optional<String> demoAdvice() {
+        try {
+            return MountPoints.ours().stream()
+                    .filter(LiveMount::isOfDemo)
+                    .min(Comparator.naturalOrder())
+                    .map(point -> "for the demo, add --mount=" + ShellWord.of(point));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private static boolean isOfDemo(Path point) {

@@ -97,14 +97,8 @@ class OrdinaryUserIT {
     @Test
     @LongTest(Subject.SERVICE)
     void shouldLeadOutOfADemoWithADeadNode() throws IOException {
-        // given a mount whose device is closed, as after a kill
-        machines.logInAsUser(MACHINE);
-        type("mkdir -p demo/{.jpmxcfs-demo,node1}");
-        machines.logOut(MACHINE);
-        type(
-                "mount -i -t fuse.jpmxcfs -o fd=7,rootmode=40000,user_id=4242,group_id=4242"
-                        + " /dev/fuse /mnt/alice/demo/node1 7<>/dev/fuse");
-        machines.logInAsUser(MACHINE);
+        // given
+        mountDeadDemo();
         String advice = "'jpmxcfs cluster demo /mnt/alice/demo'";
 
         // when, then
@@ -112,6 +106,27 @@ class OrdinaryUserIT {
         assertRefused(advice, "jpmxcfs mount demo/node1");
         assertRefused("node1", "rm -r demo");
         type("jpmxcfs cluster demo demo --stop && rmdir demo");
+    }
+
+    @Test
+    void shouldNameTheDemoBesideAMachinesNodeThatRecordsNothing() throws IOException {
+        type("mkdir -p /var/lib/pve-cluster && touch /var/lib/pve-cluster/config.db");
+        mountDeadDemo();
+        String advice = "for the demo, add --mount=/mnt/alice/demo/node1";
+
+        assertRefused("yet; " + advice, "jpmxcfs history");
+        assertRefused(advice, "jpmxcfs undo 1");
+    }
+
+    /** Logs in as the owner of a demo's mount whose device is closed, as after a kill. */
+    private void mountDeadDemo() throws IOException {
+        machines.logInAsUser(MACHINE);
+        type("mkdir -p demo/{.jpmxcfs-demo,node1}");
+        machines.logOut(MACHINE);
+        type(
+                "mount -i -t fuse.jpmxcfs -o fd=7,rootmode=40000,user_id=4242,group_id=4242"
+                        + " /dev/fuse /mnt/alice/demo/node1 7<>/dev/fuse");
+        machines.logInAsUser(MACHINE);
     }
 
     @Test
