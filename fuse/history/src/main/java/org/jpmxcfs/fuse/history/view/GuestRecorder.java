@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
@@ -31,9 +32,9 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * <ul>
  *   <li>Among the guests that have had an id, the uid decides. The other rules apply without one.
  *       An edit of the file may replace the uid.
- *   <li>A recorded deletion ends a life, whatever the next guest with that id looks like.
- *   <li>An ended life continues if a configuration that it once had comes back: written by this
- *       program or a state transfer, or by anybody if no deletion was recorded.
+ *   <li>A recorded deletion ends a life, whatever guest Proxmox creates next with that id.
+ *   <li>An ended life continues if a configuration that it once had comes back: written by hand, by
+ *       this program or a state transfer, or by anybody if no deletion was recorded.
  *   <li>A state transfer is a gap in the history. Only there, other UUIDs or MAC addresses show
  *       that the guest was replaced.
  * </ul>
@@ -165,7 +166,14 @@ final class GuestRecorder {
                                 "SELECT s.change FROM objects o JOIN steps s ON s.entry = o.since WHERE o.id = ?",
                                 life.id())
                         == cause.change().get().id
-                && withUidOf(to.after(), ended(key)).isPresent();
+                && (isByHand(cause.change().get())
+                                ? continuedBy(key, to.after(), cause.change().get())
+                                : withUidOf(to.after(), ended(key)))
+                        .isPresent();
+    }
+
+    private static boolean isByHand(OpenChange change) {
+        return SaveTrace.originOf(change.by, change.traces) == ChangeOrigin.OTHER;
     }
 
     private Optional<Life> withUidOf(Version version, List<Ended> ended) {
@@ -208,13 +216,20 @@ final class GuestRecorder {
         Optional<UndoRange> undo = UndoRange.of(change.by);
         boolean bringsBack =
                 undo.isPresent() || change.isTransfer || Programs.isThisProgram(change.by);
+        boolean isNamed =
+                created.objects()
+                        .map(all -> all.get(key))
+                        .flatMap(ConfigObject::guestName)
+                        .isPresent();
         Optional<Life> found = Optional.empty();
         for (Ended one : ended) {
             boolean isPreferred =
                     found.isEmpty()
                             || undo.filter(range -> range.contains(one.change())).isPresent();
+            // A script that writes a new guest line by line may begin with lines of the old one.
+            boolean isCopy = isByHand(change) && (isNamed || one.life().name().isEmpty());
             if (isPreferred
-                    && (bringsBack || !one.isDestroyed())
+                    && (bringsBack || isCopy || !one.isDestroyed())
                     && hasHad(one.life(), key, created)) {
                 found = Optional.of(one.life());
             }

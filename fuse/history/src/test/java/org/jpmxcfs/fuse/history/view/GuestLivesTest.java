@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which guests are the same: the table of docs/internals/history.md. */
 @Tag("slow")
@@ -86,7 +88,8 @@ class GuestLivesTest {
     @Test
     void shouldContinueTheGuestThatTheUndoNamesOfTwoThatLookAlike() throws IOException {
         long destruction = story.later(VIM).delete(PATH).lastIndex();
-        long second = story.later(VIM).save(PATH, WIKI).lastIndex();
+        long second =
+                story.later(story.task("ann@pve", "qmcreate 200")).save(PATH, WIKI).lastIndex();
         story.later(VIM).delete(PATH);
         story.later(undo(destruction)).save(PATH, WIKI);
 
@@ -104,6 +107,29 @@ class GuestLivesTest {
         story.later(VIM).delete(PATH);
         story.later(restore).save(PATH, WIKI);
         assertTrue(isSame(created));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldContinueAGuestThatIsCopiedBackOnAnotherNode(boolean isAuthorKnown)
+            throws IOException {
+        Author copier = isAuthorKnown ? new Author(0, 0, 9, "cp") : Author.UNKNOWN;
+        story.later(VIM).edit(PATH, "512", "1024").later(copier).delete(PATH);
+        story.later(copier).write(vm("node2", 200), WIKI);
+
+        assertTrue(isSame(created));
+        try (HistoryView view = story.view()) {
+            assertEquals(1, view.guests().withId(200).size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SHOP, WIKI + "cores: 2\n", "memory: 512\n"})
+    void shouldBeginAGuestThatIsWrittenByHandWithOtherSettings(String other) throws IOException {
+        story.later(VIM).delete(PATH);
+        story.later(VIM).write(vm("node2", 200), other);
+
+        assertFalse(isSame(created));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +47,8 @@ class ViewPropertyTest {
     private Random random;
     private ClusterStory story;
     private int lives; // of guests, as far as the view can know them
+    private boolean isByHand = true;
+    private final Set<String> createdGuests = new HashSet<>();
 
     /** {@code -Dview.histories=N} asks for more. */
     static IntStream histories() {
@@ -81,7 +84,9 @@ class ViewPropertyTest {
 
     private void act() throws IOException {
         story.after(random.nextBoolean() ? 0 : random.nextInt(5_000));
-        switch (random.nextInt(8)) {
+        int author = random.nextInt(8);
+        isByHand = author == 0 || (author > 5 && isByHand);
+        switch (author) {
             case 0 -> story.by(ClusterStory.VIM);
             case 1, 4 -> story.by(ClusterStory.worker("", ""));
             case 5 -> story.name(Math.max(1, story.lastIndex() - 40), story.lastIndex(), "ben@pve");
@@ -92,8 +97,12 @@ class ViewPropertyTest {
         String sample = pick(List.copyOf(SampleFiles.TEXTS.keySet()));
         String path = presentPath(sample).orElse(sample);
         if (!story.files().containsKey(path)) {
-            lives += GuestPath.parse(path) == null ? 0 : 1;
-            story.save(path, SampleFiles.TEXTS.get(sample));
+            story.saveAs(ClusterStory.VIM.pid(), path, SampleFiles.TEXTS.get(sample));
+            // A copy by hand continues a guest, also if it joins the change that has created one.
+            if (GuestPath.parse(path) != null && (createdGuests.add(sample) || !isByHand)) {
+                lives++;
+                story.after(10_000);
+            }
             return;
         }
         ObjectFile file = SampleFiles.read(path, story.files().get(path));
