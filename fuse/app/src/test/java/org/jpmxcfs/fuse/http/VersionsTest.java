@@ -101,7 +101,7 @@ class VersionsTest {
     @Test
     void shouldCompareARemovedDirectoryWithAllItsFiles() throws Exception {
         // given one file that somebody else has deleted before
-        node.filesBy(nextProcess()).delete(SDN.get(0));
+        node.filesBy(new Author(0, 54_321, 7, "rm")).delete(SDN.get(0));
         Author rm = nextProcess();
         for (String path : List.of(SDN.get(1), SDN.get(2), "sdn")) {
             node.filesBy(rm).delete(path);
@@ -117,6 +117,55 @@ class VersionsTest {
                 List.of("sdn/dns.cfg", "sdn/vnets.cfg"),
                 client.json("/compare?path=sdn&from=" + version.get("previous"))
                         .findValuesAsString("pathBefore"));
+    }
+
+    @Test
+    void shouldRestoreADirectoryThatSeveralProgramsRemovedWithItsEmptySubdirectories()
+            throws Exception {
+        // given
+        write(SDN.getFirst(), "# edited\n");
+        node.filesBy(nextProcess()).makeDirectory("sdn/firewall");
+        node.filesBy(nextProcess()).makeDirectory("sdn/empty");
+        write("other.cfg", "a\n");
+        node.filesBy(new Author(0, 54_321, 7, "rmdir")).delete("other.cfg");
+        Author colleague = new Author(0, 54_322, 8, "rm");
+        for (String path :
+                List.of("sdn/empty", SDN.get(0), SDN.get(1), SDN.get(2), "sdn/firewall")) {
+            node.filesBy(colleague).delete(path);
+        }
+        node.filesBy(nextProcess()).delete("sdn");
+
+        // when
+        JsonNode previous = client.json("/version?path=sdn").get("previous");
+
+        // then
+        assertEquals("# edited\n", content(SDN.getFirst(), previous));
+        assertEquals(
+                SDN.size() + 2, client.json("/tree?path=sdn&at=" + previous).get("entries").size());
+    }
+
+    @Test
+    void shouldShowTheStepsOfAFileThatOneChangeHasCreatedAndDeleted() throws Exception {
+        // given
+        node.submit(new Mutation.MakeDirectory(Location.of("notes")));
+        for (String path : List.of("priv/del.txt", "notes/a")) {
+            node.submit(new Mutation.Create(Location.of(path)));
+            node.submit(new Mutation.Write(Location.of(path), 0, bytes("brief\n")));
+            node.submit(new Mutation.Delete(Location.of(path)));
+        }
+
+        // when
+        JsonNode versions = client.json("/versions?path=priv/del.txt").get("versions");
+
+        // then
+        assertEquals(
+                List.of("deleted", "changed", "created"), versions.findValuesAsString("effect"));
+        assertEquals(3, rows("about=priv/del.txt").size());
+        assertEquals(4, rows("about=notes").size());
+        assertEquals(
+                "brief\n",
+                content("notes/a", client.json("/version?path=notes/a").get("previous")));
+        assertEquals(List.of(), rows(""));
     }
 
     @Test

@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -16,15 +15,12 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
-import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.DirectoryRemoval;
 import org.jpmxcfs.fuse.history.view.Subject;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The versions of a file or directory: one for each change that {@code history PATH} lists. */
 final class PathVersions {
-    /** The most changes that count as one removal of a directory. */
-    private static final int REMOVALS_MAX = 1_000;
-
     private static final int SUMMARY_LINES_MAX = 20;
 
     private final ApiRequest request;
@@ -64,14 +60,6 @@ final class PathVersions {
                                     file.isDirectory()
                                             || file.paths().stream()
                                                     .anyMatch(own -> own.startsWith(path + "/")));
-        }
-
-        /** Whether the same program went on to delete, as {@code rm -r} does file by file. */
-        boolean isContinuedBy(Version later) {
-            long pauseMillis = later.change.head().timeMillis() - change.head().timeMillis();
-            return effect().equals("deleted")
-                    && change.head().by().equals(later.change.head().by())
-                    && pauseMillis <= TimeUnit.SECONDS.toMillis(HistoryView.PAUSE_SECONDS_MAX);
         }
     }
 
@@ -115,21 +103,13 @@ final class PathVersions {
      * The entry of the version that a change has replaced. The entry just before the change would
      * not do: a directory has the change's temporary file by then.
      */
-    long previous(Version version, boolean isRemoval) throws IOException {
-        long before = isRemoval ? beforeRemoval(version) : version.before();
-        return Math.max(start.index(), at(before).map(Version::after).orElse(0L));
-    }
-
-    /** The entry before the removal that ends with a version. */
-    private long beforeRemoval(Version last) throws IOException {
-        Version first = last;
-        for (Version earlier : before(last.change().head().number(), REMOVALS_MAX)) {
-            if (!earlier.isContinuedBy(first)) {
-                break;
-            }
-            first = earlier;
-        }
-        return first.before();
+    long previous(Version version) throws IOException {
+        OptionalLong whole = DirectoryRemoval.entryBefore(history.view(), query, version.change());
+        long index =
+                whole.isPresent()
+                        ? whole.getAsLong()
+                        : at(version.before()).map(Version::after).orElse(0L);
+        return Math.max(start.index(), index);
     }
 
     /**

@@ -103,7 +103,7 @@ record VersionEndpoints(ApiContext context) {
             Optional<Version> version = versions.at(index);
             answer.set("change", version.isPresent() ? versions.json(version.get()) : null);
             if (version.isPresent()) {
-                answer.put("previous", versions.previous(version.get(), state.isEmpty()));
+                answer.put("previous", versions.previous(version.get()));
             }
             List<String> warnings =
                     new ArrayList<>(

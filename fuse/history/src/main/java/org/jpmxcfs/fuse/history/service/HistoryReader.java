@@ -35,6 +35,7 @@ import org.jpmxcfs.fuse.history.view.ChangeContents;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.CompleteListing;
 import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.history.view.DirectoryRemoval;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.QueryViews;
@@ -402,7 +403,7 @@ public final class HistoryReader implements AutoCloseable {
     /** The newest changes, oldest first. */
     public List<Change> newestChanges(ChangeQuery query, int count) throws IOException {
         HistoryView changes = view();
-        return query.isAnsweredByView()
+        return !CompleteListing.isNeeded(changes, query)
                 ? changes.newest(query, count)
                 : readPast(past ->
                         new CompleteListing(changes, past.history(progress), query).newest(count));
@@ -416,7 +417,7 @@ public final class HistoryReader implements AutoCloseable {
                     hasStreamed = true;
                     return consumer.test(change);
                 };
-        if (query.isAnsweredByView()) {
+        if (!CompleteListing.isNeeded(changes, query)) {
             changes.forEach(query, out);
             return;
         }
@@ -540,11 +541,18 @@ public final class HistoryReader implements AutoCloseable {
                         Optional.of(Moment.after(last)),
                         Optional.empty(),
                         isWanted);
-        return newestChanges(ChangeQuery.of(subject, filter), 1).stream()
-                .flatMap(change -> change.files().stream())
-                .mapToLong(ChangedFile::indexBefore)
-                .min()
-                .orElse(last);
+        ChangeQuery query = ChangeQuery.of(subject, filter);
+        List<Change> newest = newestChanges(query, 1);
+        if (newest.isEmpty()) {
+            return last;
+        }
+        Change change = newest.getFirst();
+        return DirectoryRemoval.entryBefore(view(), query, change)
+                .orElse(
+                        change.files().stream()
+                                .mapToLong(ChangedFile::indexBefore)
+                                .min()
+                                .orElse(last));
     }
 
     // --- plans ----------------------------------------------------------------------------------

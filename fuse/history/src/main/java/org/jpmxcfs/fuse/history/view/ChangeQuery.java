@@ -93,12 +93,14 @@ public record ChangeQuery(
         return setting.isPresent() || search.isPresent();
     }
 
-    /** Whether the view has all that is asked for; otherwise a {@link CompleteListing} has. */
-    public boolean isAnsweredByView() {
-        return isBySetting()
-                || !kinds.isEmpty()
-                || !(subject instanceof Subject.OfPath)
-                || (!withQuiet && ChangeFilter.isInView(subject.path()));
+    /** Whether it asks for whole files at a path, and not for objects or settings. */
+    boolean isOfFiles() {
+        return subject instanceof Subject.OfPath && !isBySetting() && kinds.isEmpty();
+    }
+
+    /** Whether the view covers all files that are asked for; see {@link CompleteListing}. */
+    boolean isAnsweredByView() {
+        return !isOfFiles() || (!withQuiet && ChangeFilter.isInView(subject.path()));
     }
 
     RowSearch.Byline byline(ChangeHead head) {

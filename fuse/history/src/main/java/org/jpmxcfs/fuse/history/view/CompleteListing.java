@@ -8,7 +8,9 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -22,6 +24,10 @@ import org.jpmxcfs.materializer.history.PathChange;
 /**
  * Lists the changes of the view together with those of the files that it does not {@linkplain
  * ChangeFilter#isInView cover}, which are read from the journal.
+ *
+ * <p>A change shows only its result, so it lacks a file that it has created and deleted again. The
+ * steps of such a <em>short-lived</em> file are listed if the query names it, or names a directory
+ * that never had a lasting file.
  */
 public final class CompleteListing {
     private static final int PAGE_CHANGES = 1 << 10;
@@ -35,18 +41,60 @@ public final class CompleteListing {
     private boolean isViewRead;
     private boolean goesOn = true;
 
-    public CompleteListing(HistoryView view, LiveHistory history, ChangeQuery query) {
+    /** The entries from the creation of a short-lived file to its deletion. */
+    private record Lifetime(String path, long first, long last) {
+        boolean has(PathChange step) {
+            return first <= step.index()
+                    && step.index() <= last
+                    && (path.equals(step.path()) || path.equals(step.place()));
+        }
+    }
+
+    public CompleteListing(HistoryView view, LiveHistory history, ChangeQuery query)
+            throws IOException {
         this.view = view;
         this.query = query;
         this.nodes = history.nodes();
-        Predicate<String> isOther = query.filter().path().and(path -> !ChangeFilter.isInView(path));
+        List<Lifetime> lifetimes = shortLived(view, query);
+        Set<String> paths = lifetimes.stream().map(Lifetime::path).collect(Collectors.toSet());
+        boolean withUncovered = !query.isAnsweredByView();
+        Predicate<String> isOther =
+                path -> paths.contains(path) || (withUncovered && !ChangeFilter.isInView(path));
         this.others =
                 new StepListing(
                         history,
                         query.subject().path(),
-                        query.filter().of(isOther),
-                        CompleteListing::isOutsideView,
-                        false);
+                        query.filter().of(query.filter().path().and(isOther)),
+                        step ->
+                                (withUncovered && isOutsideView(step))
+                                        || lifetimes.stream().anyMatch(it -> it.has(step)),
+                        /* isBySteps= */ !lifetimes.isEmpty());
+    }
+
+    /** Whether the view alone lacks something that a query asks for. */
+    public static boolean isNeeded(HistoryView view, ChangeQuery query) throws IOException {
+        return !query.isAnsweredByView() || !shortLived(view, query).isEmpty();
+    }
+
+    private static List<Lifetime> shortLived(HistoryView view, ChangeQuery query)
+            throws IOException {
+        if (!query.isOfFiles() || query.subject().path().isEmpty()) {
+            return List.of();
+        }
+        return view.database()
+                .list(
+                        """
+                        WITH below AS (SELECT id FROM paths WHERE path > ?1 || '/' AND path < ?1 || '0')
+                        SELECT p.path, f.first, f.last FROM paths p CROSS JOIN files f ON f.path = p.id
+                        WHERE p.id IN (
+                            SELECT id FROM paths WHERE path = ?1 UNION ALL SELECT id FROM below
+                            WHERE NOT EXISTS (SELECT 1 FROM files WHERE path IN below AND ?2 IN (was, now)))
+                        AND f.was NOT IN (?2, ?3) AND f.now NOT IN (?2, ?3) AND f.guest = 0\
+                        """,
+                        row -> new Lifetime(row.text(1), row.number(2), row.number(3)),
+                        query.subject().path(),
+                        PathState.FILE.code(),
+                        PathState.DIRECTORY.code());
     }
 
     /** The newest changes, oldest first. */

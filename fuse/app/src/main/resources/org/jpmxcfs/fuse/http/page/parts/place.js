@@ -66,10 +66,11 @@ function detail(route, list, to) {
   const toAt = route.to ?? route.at;
   const fromAt = route.from ?? to.answer?.previous;
   const from = show === 'difference' && fromAt !== undefined ? answerTo('version', { path, at: fromAt }) : {};
-  // An entry may lie inside a save, so the named version is restored. A time is passed on for the warning about a gap.
+  // An entry of the URL may lie inside a save, so the named version is restored. The node's own choice, a number, is
+  // passed on because it has the empty subdirectories, and a time for the warning about a gap.
   const choice = (label, at, { answer }, pick) => versionChoice(label, list, at, answer, {
     pick,
-    restore: (index, when) => proposeRestore(path, /^\d*$/.test(at ?? '') ? index : at, when, withPrivate),
+    restore: (index, when) => proposeRestore(path, typeof at !== 'number' && /^\d*$/.test(at ?? '') ? index : at, when, withPrivate),
   });
   const pickBeside = ({ answer }) => index => {
     const ends = [index, answer?.index ?? index];
