@@ -216,6 +216,18 @@ class MistakesIT {
     }
 
     @Test
+    void shouldBeginNoTrialThatCoversNothing() throws IOException {
+        String before = state();
+        String mount = "--mount=" + daemon.mount();
+
+        assertOneLine(FAILED, InProcess.run("try", "30m", mount), "30m is no file", "--for=30m");
+        assertOneLine(FAILED, InProcess.run("try", ".members", mount), "no trial was begun");
+        assertOneLine(FAILED, InProcess.run("try", "local", mount), "give storage.cfg");
+
+        assertEquals(before, state());
+    }
+
+    @Test
     void shouldSayHowToFindTheMount() {
         for (String command : List.of("status", "health", "cluster status")) {
             String[] words =

@@ -28,6 +28,7 @@ import org.jpmxcfs.fuse.trial.TrialChange;
 import org.jpmxcfs.fuse.trial.TrialFiles;
 import org.jpmxcfs.fuse.trial.Trials;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -102,6 +103,12 @@ public final class TryCommand extends PrintingCommand {
     private void begin(LiveMount mount, Trials trials) throws IOException {
         List<String> named = new ArrayList<>();
         for (String path : paths) {
+            // Each node has a storage of this name, and a trial must not depend on the history.
+            if (path.equals("local")) {
+                throw new RefusedException(
+                        "local has several meanings",
+                        "give storage.cfg for the storage local, or local/ for this node's directory");
+            }
             named.add(TreePath.of(path).name());
         }
         List<String> covered = named.isEmpty() ? trials.usualPaths() : trials.pathsFor(named);
