@@ -15,7 +15,6 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
-import org.jpmxcfs.fuse.history.view.DirectoryRemoval;
 import org.jpmxcfs.fuse.history.view.Subject;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -104,7 +103,7 @@ final class PathVersions {
      * not do: a directory has the change's temporary file by then.
      */
     long previous(Version version) throws IOException {
-        OptionalLong whole = DirectoryRemoval.entryBefore(history.view(), query, version.change());
+        OptionalLong whole = history.entryBeforeRemoval(query, version.change());
         long index =
                 whole.isPresent()
                         ? whole.getAsLong()

@@ -388,6 +388,11 @@ public final class HistoryReader implements AutoCloseable {
                 .orElse(0);
     }
 
+    /** See {@link DirectoryRemoval#entryBefore}. */
+    public OptionalLong entryBeforeRemoval(ChangeQuery query, Change last) throws IOException {
+        return DirectoryRemoval.entryBefore(view(), query, last);
+    }
+
     private static Optional<Change> lastWriter(NewestChanges source) throws IOException {
         for (int count = 1; ; count *= 4) {
             List<Change> newest = source.read(count);
@@ -547,7 +552,7 @@ public final class HistoryReader implements AutoCloseable {
             return last;
         }
         Change change = newest.getFirst();
-        return DirectoryRemoval.entryBefore(view(), query, change)
+        return entryBeforeRemoval(query, change)
                 .orElse(
                         change.files().stream()
                                 .mapToLong(ChangedFile::indexBefore)
