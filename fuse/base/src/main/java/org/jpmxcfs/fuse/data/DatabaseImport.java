@@ -3,7 +3,7 @@ package org.jpmxcfs.fuse.data;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
@@ -54,7 +54,7 @@ public final class DatabaseImport {
          * @param isShared whether a restore would change the tree of a cluster or of pmxcfs
          */
         public String text(boolean isShared) {
-            String before = EntryText.of(firstIndex - 1);
+            String before = EntryArgument.of(firstIndex - 1);
             String undo =
                     isShared
                             ? "'jpmxcfs restore / --at=%s --into=FILE.db' writes the previous tree to a file"

@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.data.Examination.Depth;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -296,7 +296,7 @@ public final class Recovery {
         String advice =
                 backupEnd < journalEnd
                         ? "If you restored a backup to return to its older tree, run 'jpmxcfs restore / --at=%s --exact'"
-                                .formatted(EntryText.of(backupEnd))
+                                .formatted(EntryArgument.of(backupEnd))
                         : "If you restored only this file to return to its older tree, see 'jpmxcfs history' for the changes since";
         notices.accept(
                 "%s lacked %s of the journal, and was brought up to date. %s."

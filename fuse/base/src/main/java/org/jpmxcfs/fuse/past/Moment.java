@@ -6,7 +6,7 @@ import java.time.ZoneId;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.materializer.history.PathChange;
 
 /**
@@ -49,8 +49,8 @@ public record Moment(
 
     /** The moment after a change, given by its number or its name; empty for another text. */
     public static Optional<Moment> parseChange(String text) {
-        return text.matches("(%s)?\\d{1,18}".formatted(EntryText.PREFIX))
-                ? Optional.of(after(Long.parseLong(text.replace(EntryText.PREFIX, ""))))
+        return text.matches("(%s)?\\d{1,18}".formatted(EntryArgument.PREFIX))
+                ? Optional.of(after(Long.parseLong(text.replace(EntryArgument.PREFIX, ""))))
                 : ChangeName.parse(text).map(Moment::after);
     }
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -103,7 +103,7 @@ public final class LostTree {
         }
         return Optional.of(
                 "a replaced database has removed all guests and users: bring them back with 'jpmxcfs restore / --at=%s'"
-                        .formatted(EntryText.of(index - 1)));
+                        .formatted(EntryArgument.of(index - 1)));
     }
 
     private record Summary(long version, boolean hasGuests, boolean hasUsers, String cluster) {

@@ -119,7 +119,7 @@ class HistoryIT {
         // then
         assertEquals(
                 """
-                keep     rules/new.fw: it is new, and may hold more than settings; \
+                keep     rules/new.fw: it may hold more than settings; \
                 'jpmxcfs restore rules/new.fw --at=entry:%d --exact' removes it
                 replace  rules/100.fw  7 -> 1 bytes
                 create   rules/cluster.fw  1 bytes

@@ -22,7 +22,7 @@ import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.findings.RememberedOrigins;
@@ -85,7 +85,7 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
                 FileEdit.carryOut(fixes, tree, true, KeptFiles.none());
                 messages.println(
                         "changed files: %d; 'jpmxcfs restore PATH --at=%s' brings one back"
-                                .formatted(fixes.size(), EntryText.of(last)));
+                                .formatted(fixes.size(), EntryArgument.of(last)));
             }
         }
         Optional<HostedRun> hosted = HostedRun.current();

@@ -29,7 +29,7 @@ import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.ClusterIdFile;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -295,7 +295,7 @@ public record NodeSeparation(
             removeTraces(tree, others, copies);
             progress.accept(
                     "removed what belonged to the cluster; 'jpmxcfs restore PATH --at=%s' brings back a file or directory of the tree"
-                            .formatted(EntryText.of(last)));
+                            .formatted(EntryArgument.of(last)));
             return lines;
         }
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -269,6 +269,6 @@ public record MomentResolver(
     }
 
     private static Choice entry(long index, String purpose) {
-        return new Choice(EntryText.of(index), purpose);
+        return new Choice(EntryArgument.of(index), purpose);
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -64,7 +64,7 @@ record RestoreAdvice(
         }
         String command =
                 "'jpmxcfs restore %s --at=%s'"
-                        .formatted(ShellWord.ofTree(subject.path()), EntryText.of(index));
+                        .formatted(ShellWord.ofTree(subject.path()), EntryArgument.of(index));
         if (lacksFile && hasLostFiles()) {
             throw new RefusedException(
                     "files were deleted, and an undo cannot bring back " + listed(added),

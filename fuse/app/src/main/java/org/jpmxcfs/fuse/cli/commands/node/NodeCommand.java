@@ -33,7 +33,7 @@ import org.jpmxcfs.fuse.cluster.separation.Obstacle.Risk;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.machine.KeptFiles;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -261,7 +261,7 @@ public final class NodeCommand extends CommandGroup {
                                 node,
                                 replaced.directory(),
                                 ShellWord.of(node),
-                                EntryText.of(mount.status().tree().appliedIndex())));
+                                EntryArgument.of(mount.status().tree().appliedIndex())));
     }
 
     private static NodeRemoval removal(String node, LiveMount mount) throws IOException {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -73,7 +73,7 @@ public record KeepPolicy(
                         : "jpmxcfs restore %s --at=%s%s"
                                 .formatted(
                                         word,
-                                        EntryText.of(index.getAsLong()),
+                                        EntryArgument.of(index.getAsLong()),
                                         isRemoval ? " --exact" : "");
         return "%s; '%s' %s it".formatted(reason, command, isRemoval ? "removes" : "restores");
     }

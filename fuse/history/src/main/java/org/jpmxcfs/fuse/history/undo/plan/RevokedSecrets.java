@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jpmxcfs.fuse.files.EntryText;
+import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Credentials;
 import org.jpmxcfs.fuse.history.change.EntryFile;
@@ -25,7 +25,7 @@ public final class RevokedSecrets {
                 Printable.line(credential.toString())
                         + " was revoked, and comes back only if you give its path",
                 "'jpmxcfs restore %s --at=%s' makes it valid again"
-                        .formatted(ShellWord.ofTree(path), EntryText.of(index)));
+                        .formatted(ShellWord.ofTree(path), EntryArgument.of(index)));
     }
 
     /** A sentence for each password, token, second factor or key that an action brings back. */
