@@ -151,8 +151,11 @@ class GuestPartsTest {
     void shouldNameTheRealmsOfAnAmbiguousUser() throws IOException {
         by("dan").edit(USERS, "group", "user:carol@ldap:1:0::::::\ngroup");
 
-        CommandRun.assertRefused("carol@ldap, carol@pve", run("history carol"));
-        CommandRun.assertRefused("carol@ldap, carol@pve", run("blame carol"));
+        for (String command : List.of("history carol", "blame carol")) {
+            String note = run(command).err();
+
+            assertTrue(note.contains("for user carol@ldap; give 'user carol@pve'"), note);
+        }
     }
 
     private ClusterStory by(String user) {

@@ -55,6 +55,27 @@ class AmbiguousWordsIT {
     }
 
     @Test
+    void shouldBringBackOneObjectOfADeletedFile() throws IOException {
+        Path file = daemon.mount("storage.cfg");
+        String good = save(file, STORAGES.formatted("snippets", "snippets"));
+        Files.delete(file);
+
+        run("undo", "nas", "--since=" + good, "--yes").requireSuccess();
+
+        assertEquals("dir: nas\n\tcontent snippets\n\tpath /b", Files.readString(file).strip());
+    }
+
+    @Test
+    void shouldAdviseAPathSoThatItIsNoName() throws IOException {
+        String before = save(daemon.mount("marker.txt"), "a\n");
+        save(daemon.mount("notes"), "b\n");
+
+        CommandRun run = run("restore", "/", "--at=" + before, "--dry-run");
+
+        assertTrue(run.out().contains("'jpmxcfs restore notes/ --at="), run::toString);
+    }
+
+    @Test
     void shouldRefuseADirectoryOnlyWhileAGuestHasItsName() throws IOException {
         // given
         Path rules = Files.createDirectories(daemon.mount("firewall")).resolve("cluster.fw");

@@ -144,7 +144,7 @@ public final class RestoreCommand extends PrintingCommand {
 
     /** The command that does for an object what this one does for a file. */
     private String commandFor(Subject object) {
-        String name = ShellWord.ofTree(object.path());
+        String name = object.argument();
         if (at == null) {
             return "'jpmxcfs blame %s'".formatted(name);
         }

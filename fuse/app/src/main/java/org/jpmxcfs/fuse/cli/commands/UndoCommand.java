@@ -363,7 +363,7 @@ public final class UndoCommand extends PrintingCommand {
                     Printable.line(word) + " has several meanings",
                     "use %s for %s, or %s for the changes that it has made"
                             .formatted(
-                                    commandEndingWith(ShellWord.ofTree(named.path())),
+                                    commandEndingWith(named.argument()),
                                     named.label(),
                                     commandEndingWith("--by=" + ShellWord.of(name))));
         }

@@ -17,7 +17,6 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.util.RefusedException;
-import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.WatchedFiles;
@@ -64,7 +63,7 @@ record RestoreAdvice(
         }
         String command =
                 "'jpmxcfs restore %s --at=%s'"
-                        .formatted(ShellWord.ofTree(subject.path()), EntryArgument.of(index));
+                        .formatted(subject.argument(), EntryArgument.of(index));
         if (lacksFile && hasLostFiles()) {
             throw new RefusedException(
                     "files were deleted, and an undo cannot bring back " + listed(added),

@@ -33,6 +33,11 @@ public sealed interface Subject {
         return path();
     }
 
+    /** The word for a command that a message advises; it has no other meaning. */
+    default String argument() {
+        return ShellWord.ofTree(path());
+    }
+
     /** For messages, such as {@code storage nas}. */
     String label();
 
@@ -56,7 +61,8 @@ public sealed interface Subject {
             return "the path " + Printable.path(path);
         }
 
-        /** The path for a command that a message advises, with a slash if it may also be a name. */
+        /** Ends with a slash if it may also be a name. */
+        @Override
         public String argument() {
             return ShellWord.ofTree(path.matches("[^/. ]+") ? path + "/" : path);
         }
@@ -100,7 +106,7 @@ public sealed interface Subject {
                     "%s is a part of %s, and no file of its own"
                             .formatted(label(), Printable.path(file())),
                     "'jpmxcfs blame %s --at=%d' shows its settings, and 'jpmxcfs show %s --at=%2$d' the whole file"
-                            .formatted(ShellWord.ofTree(path()), index, ShellWord.ofTree(file())));
+                            .formatted(argument(), index, ShellWord.ofTree(file())));
         }
 
         @Override
@@ -183,6 +189,14 @@ public sealed interface Subject {
         @Override
         public String label() {
             return Printable.line(guest.toString());
+        }
+
+        /**
+         * With the moment of the advice, its id is certain. Its path would lack the other parts.
+         */
+        @Override
+        public String argument() {
+            return guest.key().kind().label() + ":" + guest.path().id();
         }
 
         @Override

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
@@ -66,13 +67,12 @@ public record KeepPolicy(
 
     /** Adds the command that overrides it to the reason why a file stays. */
     String withRemedy(String reason, String path, boolean isRemoval) {
-        String word = ShellWord.ofTree(path);
         String command =
                 index.isEmpty()
-                        ? "--only=" + word
+                        ? "--only=" + ShellWord.ofTree(path)
                         : "jpmxcfs restore %s --at=%s%s"
                                 .formatted(
-                                        word,
+                                        new Subject.OfPath(path).argument(),
                                         EntryArgument.of(index.getAsLong()),
                                         isRemoval ? " --exact" : "");
         return "%s; '%s' %s it".formatted(reason, command, isRemoval ? "removes" : "restores");
