@@ -218,11 +218,11 @@ public final class StoredNode implements AutoCloseable {
     }
 
     /** Leaves a gap: the work is done on a copy, whose tree is then taken over. */
-    public void miss(Work unrecorded) throws IOException {
+    public void miss(Work unrecorded, InstantSource end) throws IOException {
         Path other = Files.createTempDirectory(dataDir, "missed");
         materializer.flush();
         LiveDatabase.copyTree(data().database(), new DataDirectory(other).database());
-        takeOver(other, unrecorded);
+        takeOver(other, unrecorded, end);
     }
 
     /** Joins a cluster: takes over a new tree, which has its own CA and what the work writes. */
@@ -232,13 +232,14 @@ public final class StoredNode implements AutoCloseable {
                 files -> {
                     files.replace("pve-root-ca.pem", Names.toBytes("CA " + lastIndex()));
                     ofCluster.on(files);
-                });
+                },
+                InstantSource.system());
     }
 
-    private void takeOver(Path otherDataDir, Work work) throws IOException {
+    private void takeOver(Path otherDataDir, Work work, InstantSource clock) throws IOException {
         try (StoredNode other = open(otherDataDir)) {
             work.on(other.files());
-            new DatabaseImport(journal, materializer, InstantSource.system())
+            new DatabaseImport(journal, materializer, clock)
                     .importTree(other.materializer.tree(), 0, "");
         }
     }

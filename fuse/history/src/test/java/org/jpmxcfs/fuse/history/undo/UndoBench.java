@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.Blame;
@@ -108,7 +110,12 @@ final class UndoBench implements AutoCloseable {
 
     /** A gap in which some work was done; returns the entry that ends it. */
     long miss(Work unrecorded) throws IOException {
-        node.miss(unrecorded::on);
+        return miss(unrecorded, InstantSource.system());
+    }
+
+    /** The same for a gap that ends at the time of a clock. */
+    long miss(Work unrecorded, InstantSource end) throws IOException {
+        node.miss(unrecorded::on, end);
         return node.lastIndex();
     }
 
@@ -356,6 +363,12 @@ final class UndoBench implements AutoCloseable {
 
     private static ChangeQuery everything() {
         return ChangeQuery.of(Subject.OfPath.EVERYTHING, ChangeFilter.ALL);
+    }
+
+    /** Runs a query as a command does. */
+    <T> T read(HistoryService.Query<T> query) throws IOException {
+        return HistoryService.ofCommand(node.data(), Optional::empty, Optional::empty)
+                .read(ProgressListener.NONE, query);
     }
 
     private HistoryView view() throws IOException {
