@@ -30,10 +30,10 @@ import org.jpmxcfs.materializer.views.GuestPath;
 /**
  * Plans to take back the changes of a selection, newest first, and skips those it cannot.
  *
- * <p>A <em>new guest</em> is one whose creation and all later changes are selected. Its changes are
- * not reversed one by one, since a resize cannot be: its configuration is removed as it is. If that
- * is refused, as by the {@link KeepPolicy}, or if it replaces a destroyed guest that cannot come
- * back, the guest stays, with its firewall, pool and permissions.
+ * <p>A <em>new guest</em> is one whose creation is selected. If all its later changes are, too,
+ * they are not reversed one by one, since a resize cannot be: its configuration is removed as it
+ * is. If its removal is refused, as by the {@link KeepPolicy}, or if it replaces a destroyed guest
+ * that cannot come back, the guest stays as it is, with its firewall, pool and permissions.
  *
  * <p>Findings and the refusal of a new guest show only after later changes were planned, so the
  * planning is repeated with what it has learned. A check may read the whole tree, so the changes
@@ -52,6 +52,7 @@ final class SelectionUndo {
     private final SecretGuard secrets;
     private final boolean isFirstPlan;
     private final Map<Long, NewGuest> newGuests = new HashMap<>(); // by life
+    private final Set<Long> removedWhole = new HashSet<>(); // lives of those with no other change
 
     private NewFindings newFindings;
 
@@ -142,9 +143,11 @@ final class SelectionUndo {
             for (ChangedFile file : change.files()) {
                 if (file.isOfGuest() && file.pathBefore().isEmpty()) {
                     GuestLife life = context.view().guests().of(file.guest().orElseThrow());
-                    if (isFirstCreation(change, life)
-                            && (life.isDestroyed() || hasOnly(life, numbers))) {
+                    if (isFirstCreation(change, life)) {
                         newGuests.put(life.life(), new NewGuest(life, change.head()));
+                        if (life.isDestroyed() || hasOnly(life, numbers)) {
+                            removedWhole.add(life.life());
+                        }
                     }
                 }
             }
@@ -297,7 +300,7 @@ final class SelectionUndo {
             Draft next = undo(change, guests, draft);
             takenBack.add(change.head().number());
             if (next.differsFrom(draft)
-                    || guests.stream().anyMatch(guest -> !guest.life.isDestroyed())) {
+                    || guests.stream().anyMatch(it -> isWhole(it) && !it.life.isDestroyed())) {
                 outcomes.add(new Outcome(change, Optional.empty()));
             }
             draft.adopt(next);
@@ -315,6 +318,10 @@ final class SelectionUndo {
                 .toList();
     }
 
+    private boolean isWhole(NewGuest guest) {
+        return removedWhole.contains(guest.life.life());
+    }
+
     private static boolean isRemovedWith(Change change, NewGuest guest) {
         return !guest.life.isDestroyed() && guest.creation.equals(change.head());
     }
@@ -325,14 +332,14 @@ final class SelectionUndo {
             requireRemovable(guest, change);
         }
         List<NewGuest> unplanned =
-                guests.stream().filter(guest -> !isRemovedWith(change, guest)).toList();
+                guests.stream().filter(it -> isWhole(it) && !isRemovedWith(change, it)).toList();
         Change rest =
                 change.narrowed(file ->
                         isConfiguration(file, unplanned) || selected.isUnchanged(file)
                                 ? Optional.empty()
                                 : Optional.of(file));
         ChangeUndo undo = selected.undoOf(rest);
-        Draft next = undo.applyTo(before, takenBack, newGuests.keySet());
+        Draft next = undo.applyTo(before, takenBack, removedWhole);
         if (!next.differsFrom(before)) {
             undo.requireNoPendingUndo(before);
         }
