@@ -286,8 +286,8 @@ class GoingBackModelTest {
     /** The word is refused while a guest has it, too; each spelling then has one meaning. */
     private Optional<Subject> meaningOfWord(long moment) throws IOException {
         Meanings meanings = bench.read(it -> it.meanings(WORD, WORD, OptionalLong.of(moment)));
-        if (present.files().containsKey(NAMESAKE) && meanings.found().size() > 1) {
-            assertThrows(RefusedException.class, () -> meanings.only(moment, Meaning::argument));
+        if (present.files().containsKey(NAMESAKE) && has(present, new ObjectKey(ObjectKind.STORAGE, WORD))) {
+            assertThrows(RefusedException.class, () -> meanings.only(moment, Meaning::argument), meanings + bench.story());
             count("two meanings", 1);
         }
         if (meanings.found().isEmpty()) {
