@@ -285,9 +285,13 @@ class GoingBackModelTest {
 
     /** The word is refused while a guest has it, too; each spelling then has one meaning. */
     private Optional<Subject> meaningOfWord(long moment) throws IOException {
-        Meanings meanings = bench.read(it -> it.meanings(WORD, WORD, OptionalLong.of(moment)));
-        if (present.files().containsKey(NAMESAKE) && has(present, new ObjectKey(ObjectKind.STORAGE, WORD))) {
-            assertThrows(RefusedException.class, () -> meanings.only(moment, Meaning::argument), meanings + bench.story());
+        Meanings meanings = bench.read(it -> it.meanings(WORD, WORD, OptionalLong.empty()));
+        if (present.files().containsKey(NAMESAKE)
+                && has(present, new ObjectKey(ObjectKind.STORAGE, WORD))) {
+            assertThrows(
+                    RefusedException.class,
+                    () -> meanings.only(moment, Meaning::argument),
+                    meanings + bench.story());
             count("two meanings", 1);
         }
         if (meanings.found().isEmpty()) {
@@ -297,7 +301,7 @@ class GoingBackModelTest {
         String word = chosen.spelling();
         Subject spelled =
                 bench.read(it ->
-                        it.meanings(word, word, OptionalLong.of(moment))
+                        it.meanings(word, word, OptionalLong.empty())
                                 .only(moment, Meaning::argument));
         assertEquals(chosen.subject().file(), spelled.file());
         return Optional.of(spelled);
