@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.io.IOException;
 import java.time.Instant;
@@ -42,6 +43,7 @@ public record Restoration(RestorationPlan files, UndoRange range, List<String> f
      *
      * @param trouble why it cannot be done, or could not; null if there is none
      */
+    @JsonInclude(JsonInclude.Include.ALWAYS) // released programs read the null values
     public record Step(
             String kind, String path, Long bytesBefore, Integer bytesAfter, String trouble) {
         static Step of(Action action, Optional<String> trouble) {
