@@ -27,7 +27,6 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.service.Meanings;
 import org.jpmxcfs.fuse.history.service.MomentResolver;
 import org.jpmxcfs.fuse.history.service.UncertainMomentException;
@@ -339,7 +338,8 @@ class GoingBackModelTest {
 
     /**
      * A filter writes only what the whole undo writes too, or what is as it was only because other
-     * changes have set it back.
+     * changes have set it back. A subject may also take its part out of a change that is skipped
+     * whole.
      */
     private void checkNarrowing(
             long moment, UndoPlan plain, UndoPlan narrowed, UndoSelection filter)
@@ -348,6 +348,12 @@ class GoingBackModelTest {
         count("filtered write", added.size());
         added.removeAll(present.differences(present.after(plain.files())));
         added.retainAll(present.differences(trees.get(moment)));
+        for (UndoPlan.Skipped skipped : plain.skipped()) {
+            Change whole = bench.change(skipped.change().number());
+            if (!filter.subject().path().isEmpty() && whole.objects().size() > 1) {
+                added.removeIf(setBy(whole));
+            }
+        }
         assertNone(
                 added,
                 "written only with the filter",
@@ -399,14 +405,18 @@ class GoingBackModelTest {
     private static Predicate<Place> namedBy(UndoPlan undo, UndoBench bench) throws IOException {
         Predicate<Place> isNamed = namedBy(undo.files()).or(namedIn(undo.notes()));
         for (UndoPlan.Skipped skipped : undo.skipped()) {
-            for (ChangedFile file : bench.change(skipped.change().number()).files()) {
-                isNamed = isNamed.or(place -> file.paths().contains(place.key().name()));
-                for (ObjectChange edit : file.objects()) {
-                    isNamed = isNamed.or(place -> isSetBy(edit, place));
-                }
-            }
+            isNamed = isNamed.or(setBy(bench.change(skipped.change().number())));
         }
         return isNamed;
+    }
+
+    private static Predicate<Place> setBy(Change change) {
+        return place ->
+                change.files().stream()
+                        .anyMatch(file ->
+                                file.paths().contains(place.key().name())
+                                        || file.objects().stream()
+                                                .anyMatch(edit -> isSetBy(edit, place)));
     }
 
     private static boolean isSetBy(ObjectChange edit, Place place) {
