@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.past.TreeReplacement;
 import org.jpmxcfs.fuse.past.UnrecordedPeriod;
+import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
 import org.jpmxcfs.materializer.history.BeforeHistoryException;
 
 /**
@@ -49,8 +50,6 @@ public record MomentResolver(
         ZonedDateTime now) {
     /** A slip in a time leads further back than this. */
     private static final Duration RECENT = Duration.ofDays(1);
-
-    private static final String SSH_KEYS = "priv/authorized_keys";
 
     /** What a moment is for. */
     public enum Use {
@@ -245,7 +244,7 @@ public record MomentResolver(
                                 by,
                                 path ->
                                         UnrecordedPeriod.hasSettings(path)
-                                                || path.equals(SSH_KEYS)
+                                                || path.equals(Irreplaceable.AUTHORIZED_KEYS)
                                                 || path.equals(subject.path())));
         HistoryView view = history.view();
         SortedSet<String> paths = new TreeSet<>();

@@ -23,8 +23,7 @@ public enum Irreplaceable {
     public static final String AUTHORIZED_KEYS = "priv/authorized_keys";
 
     private static final String CEPH_CONF = "ceph.conf";
-    private static final Pattern DATA_KEYS =
-            Pattern.compile(".+\\.(enc|keyring)|priv/ceph/.+\\.secret");
+    private static final Pattern DATA_KEYS = Pattern.compile("priv/.+\\.(enc|secret)|.+\\.keyring");
 
     private final String reason;
 
