@@ -198,7 +198,9 @@ record FileUndo(
         Optional<GuestPath> holder = draft.guest(to.id());
         GuestPath guest = holder.orElse(from);
         Optional<byte[]> present = draft.content(guest.toString());
-        if (present.isPresent() && !succession().isOfPresentGuest(guest)) {
+        if (present.isPresent()
+                && (!succession().isOfPresentGuest(guest)
+                        || succession().isBackFromBackup(guest))) {
             if (after.isPresent()
                     || !succession().keepsRestored(guest, before.orElseThrow(), present.get())) {
                 throw GuestHistory.anotherGuest(

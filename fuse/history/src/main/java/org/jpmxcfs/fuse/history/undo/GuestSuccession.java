@@ -19,10 +19,7 @@ record GuestSuccession(
      * gets back what else went with it. In doubt, that is a finding.
      */
     boolean keepsRestored(GuestPath guest, byte[] destroyed, byte[] present) {
-        Optional<Change> creation =
-                later.all().stream()
-                        .filter(it -> it.files().getFirst().pathBefore().isEmpty())
-                        .reduce((_, newer) -> newer);
+        Optional<Change> creation = creation();
         if (creation.isEmpty() || draft.broughtBack(guest.id()).isPresent()) {
             return false;
         }
@@ -46,6 +43,22 @@ record GuestSuccession(
         return true;
     }
 
+    /**
+     * Whether the change deleted the file, and a backup has brought it back. Its uid is the same.
+     */
+    boolean isBackFromBackup(GuestPath guest) {
+        return file.pathAfter().isEmpty()
+                && draft.broughtBack(guest.id()).isEmpty()
+                && creation().filter(it -> it.head().hasTask(TaskKind.RESTORE)).isPresent();
+    }
+
+    /** The newest of the later changes that has created the file. */
+    private Optional<Change> creation() {
+        return later.all().stream()
+                .filter(it -> it.files().getFirst().pathBefore().isEmpty())
+                .reduce((_, newer) -> newer);
+    }
+
     /** Whether the file went with its guest, and a later guest with that id has one of its own. */
     boolean belongsToSuccessor() throws IOException {
         if (file.guest().isEmpty()
@@ -55,7 +68,8 @@ record GuestSuccession(
         }
         Optional<GuestPath> holder =
                 draft.guest(context.view().guests().of(file.guest().get()).path().id());
-        return holder.isPresent() && !isOfPresentGuest(holder.get());
+        return holder.isPresent()
+                && (!isOfPresentGuest(holder.get()) || isBackFromBackup(holder.get()));
     }
 
     /** Whether the change is of the guest that has the id now, or that the draft brings back. */

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an undo brings back works again, or the undo says that it does not. ~ ends a line. */
 @Tag("slow")
@@ -194,14 +195,15 @@ class RepairTest {
         assertEquals(List.of(), bench.plan(undo -> undo.of(edit)).remaining());
     }
 
-    @Test
-    void shouldGiveARestoredGuestAllButItsOwnFiles() throws IOException {
-        long destroyed = destroyWithPoolAndJob();
+    @ParameterizedTest
+    @ValueSource(strings = {"", "meta: uid=0d1f3c52-7a44-4b6e-9c08-5e2b1a6f7d93~"})
+    void shouldGiveARestoredGuestAllButItsOwnFiles(String uid) throws IOException {
+        long destroyed = destroyWithPoolAndJob(uid);
         bench.task(
                 "anna@pve",
                 "qmrestore 103",
                 files -> {
-                    files.replace(GUEST, Names.toBytes(lines("cores: 2~" + CARD)));
+                    files.replace(GUEST, Names.toBytes(lines("cores: 2~" + uid + CARD)));
                     files.replace("firewall/103.fw", Names.toBytes("[RULES]\nIN ACCEPT\n"));
                 });
 
@@ -219,7 +221,7 @@ class RepairTest {
 
     @Test
     void shouldNeedForceForABackupWithAnotherIdentity() throws IOException {
-        long destroyed = destroyWithPoolAndJob();
+        long destroyed = destroyWithPoolAndJob("");
         bench.task(
                 "anna@pve",
                 "qmrestore 103",
@@ -245,7 +247,7 @@ class RepairTest {
 
     @Test
     void shouldGiveNothingToANewGuestWithTheSameAddress() throws IOException {
-        long destroyed = destroyWithPoolAndJob();
+        long destroyed = destroyWithPoolAndJob("");
         bench.task(
                 "anna@pve",
                 "qmcreate 103",
@@ -276,8 +278,8 @@ class RepairTest {
                                 ": the change replaced the data on the disks, and there is no setting to revert; only a backup can restore the earlier data"));
     }
 
-    private long destroyWithPoolAndJob() throws IOException {
-        save(GUEST, "cipassword: made-up~" + CARD);
+    private long destroyWithPoolAndJob(String uid) throws IOException {
+        save(GUEST, "cipassword: made-up~" + uid + CARD);
         save(USERS, BEN + "pool:shop::103::~acl:1:/vms/103:ben@pve:PVEAuditor:~");
         save("jobs.cfg", "vzdump: j~\tvmid 103~");
         save("firewall/103.fw", "[RULES]~IN DROP~");
