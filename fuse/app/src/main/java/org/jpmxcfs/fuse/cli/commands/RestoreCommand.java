@@ -216,7 +216,7 @@ public final class RestoreCommand extends PrintingCommand {
         return new Planned(
                 subject.path(),
                 history.planRestore(subject, moment.index(), moment.time(), target, isExact),
-                moment.understood(history.headsAfter(moment.index(), subject)));
+                history.understood(moment, subject));
     }
 
     private void restore(TreePath treePath) throws IOException {

@@ -83,15 +83,13 @@ record ChangeEndpoints(ApiContext context) {
                                 collect);
         ObjectNode answer = StatusJson.tree(report).asObject().put("index", prepared.index);
         DifferenceJson differences = new DifferenceJson(withSecrets);
-        for (int i = 0; i < actions.size(); i++) {
+        for (int i = 0; isDry && i < actions.size(); i++) {
             Action action = actions.get(i);
-            ObjectNode step = answer.get("actions").get(i).asObject();
-            // Unlike the command, the route has these fields also if they are null.
-            for (String field : List.of("bytesBefore", "bytesAfter", "trouble")) {
-                step.putIfAbsent(field, step.nullNode());
-            }
-            if (isDry && (action.wanted().isPresent() || action.present().isPresent())) {
-                step.set("difference", differences.of(action.difference()));
+            if (action.wanted().isPresent() || action.present().isPresent()) {
+                answer.get("actions")
+                        .get(i)
+                        .asObject()
+                        .set("difference", differences.of(action.difference()));
             }
         }
         return ApiJson.answer(StatusJson.withWarnings(answer, prepared.warnings));
@@ -111,7 +109,7 @@ record ChangeEndpoints(ApiContext context) {
                     return new Prepared(
                             index,
                             history.planRestore(subject, index, moment.time(), now, false),
-                            moment.understood(history.headsAfter(index, subject)),
+                            history.understood(moment, subject),
                             moment.warnings());
                 });
     }

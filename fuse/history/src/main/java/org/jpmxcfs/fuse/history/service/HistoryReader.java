@@ -352,12 +352,16 @@ public final class HistoryReader implements AutoCloseable {
         return view().changeAt(moment);
     }
 
-    /** The changes of a subject that are listed after an entry. */
-    public List<ChangeHead> headsAfter(long index, Subject subject) throws IOException {
+    /** What a restore has understood. A file can be restored even if the view cannot be built. */
+    public String understood(CertainMoment moment, Subject subject) {
         List<ChangeHead> heads = new ArrayList<>();
-        ChangeQuery query = ChangeQuery.of(subject, ChangeFilter.after(index, _ -> true));
-        view().forEach(query, change -> heads.add(change.head()));
-        return heads;
+        ChangeQuery query = ChangeQuery.of(subject, ChangeFilter.after(moment.index(), _ -> true));
+        try {
+            view().forEach(query, change -> heads.add(change.head()));
+            return moment.understood(heads);
+        } catch (IOException withoutView) {
+            return "back to " + moment.words();
+        }
     }
 
     /** The changes of a query that had begun at an entry, and end after it. */
