@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.EntryArgument;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
@@ -15,6 +14,7 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.PastMoment;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
@@ -30,7 +30,6 @@ import org.jpmxcfs.materializer.tree.WatchedFiles;
  */
 record RestoreAdvice(
         ChangeUndo.Context context, Subject subject, long index, List<Change> selected) {
-    private static final int NAMED_MAX = 5;
 
     /**
      * The sentence on what the restore would add to an undo that leaves something; empty if
@@ -54,7 +53,7 @@ record RestoreAdvice(
                     || (left.contains(PlanPart.fileOf(action.path()))
                             && !FileVersions.haveSameSettings(
                                     action.path(), undone, action.wanted()))) {
-                added.add(Printable.path(action.path()));
+                added.add(action.path());
                 lacksFile |= isMissing;
             }
         }
@@ -66,10 +65,10 @@ record RestoreAdvice(
                         .formatted(subject.argument(), EntryArgument.of(index));
         if (lacksFile && hasLostFiles()) {
             throw new RefusedException(
-                    "files were deleted, and an undo cannot bring back " + listed(added),
+                    "files were deleted, and an undo cannot bring back " + PastMoment.someOf(added),
                     "nothing was changed; " + command + " restores all of them");
         }
-        return Optional.of(command + " would also restore " + listed(added));
+        return Optional.of(command + " would also restore " + PastMoment.someOf(added));
     }
 
     private List<Action> restoreActions() throws IOException {
@@ -100,14 +99,5 @@ record RestoreAdvice(
                 .map(ChangedFile::path)
                 .anyMatch(
                         path -> WatchedFiles.paths().contains(path) && ObjectFile.hasObjects(path));
-    }
-
-    private static String listed(List<String> paths) {
-        int more = paths.size() - NAMED_MAX;
-        return paths.stream()
-                .limit(NAMED_MAX)
-                .collect(
-                        Collectors.joining(
-                                ", ", "", more > 0 ? " and %d more".formatted(more) : ""));
     }
 }

@@ -86,12 +86,12 @@ public record KeepPolicy(
             }
             if (action.wanted().isPresent() && BackgroundPaths.isTemporary(action.path())) {
                 plan.drop(action);
-            } else if (isExact || action.present().isEmpty()) {
-                continue;
-            } else if (GuestPath.parse(action.presentPath()) == null) {
-                judgeFile(action, plan);
-            } else if (endsGuest(action)) {
-                leaving.add(action);
+            } else if (!isExact && action.present().isPresent()) {
+                if (GuestPath.parse(action.presentPath()) == null) {
+                    judgeFile(action, plan);
+                } else if (endsGuest(action)) {
+                    leaving.add(action);
+                }
             }
         }
         judgeGuests(leaving, plan);
