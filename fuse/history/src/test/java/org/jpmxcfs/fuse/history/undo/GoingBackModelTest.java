@@ -123,11 +123,11 @@ class GoingBackModelTest {
         ModelHistory history = UndoModelTest.makeHistory(bench, new ModelCluster(), random);
         List<Long> moments = new ArrayList<>(history.numbers());
         bench.edit(pick(IRREPLACEABLE), "first version\n");
-        bench.save(NAMESAKE, "name: " + WORD + "\n");
         for (int i = 0; i < LATER_CHANGES; i++) {
             changeAtRandom(pick(moments));
             moments.add(bench.lastIndex());
         }
+        bench.save(NAMESAKE, "name: " + WORD + "\n");
         present = new ModelTree(bench.tree());
         // An undo takes a change back as a whole, and two quick edits by hand may be one change.
         for (Change change : bench.changes()) {
