@@ -356,4 +356,15 @@ class KeepPolicyTest {
         assertEquals("keyboard: de\n", bench.text(OPTIONS));
         assertEquals("(missing)", bench.text("priv/tfa.cfg"));
     }
+
+    @Test
+    void shouldKeepThePasswordOfAStorageThatIsNotRestored() throws IOException {
+        bench.save("storage.cfg", NAS + PBS);
+        write("priv/storage/vault.pw", "made-up\n");
+
+        RestorationPlan plan = bench.restoration("priv", start, false);
+
+        assertEquals(List.of(), plan.actions());
+        assertEquals(Set.of("priv/storage/vault.pw"), plan.kept().keySet());
+    }
 }

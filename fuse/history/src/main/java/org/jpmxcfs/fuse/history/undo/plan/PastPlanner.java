@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo.plan;
 
+import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -216,10 +217,19 @@ final class PastPlanner {
             out.keep(path, "it is a new credential of jpmxcfs", true);
         } else if (path.equals(CorosyncConf.PATH)) {
             out.keep(path, "the cluster is new; 'jpmxcfs node separate' takes a node out of it");
+        } else if (!isExact && hasOwnerElsewhere(path)) {
+            out.keep(path, "it is the secret of an object that is not restored", true);
         } else if (isExact || ChangeFilter.isInView(path)) {
             return delete(path);
         }
         return false;
+    }
+
+    private boolean hasOwnerElsewhere(String path) {
+        return SecretOwners.ofFile(path)
+                .flatMap(owner -> owner.kind().sectionFile())
+                .filter(file -> !subject.includes(file))
+                .isPresent();
     }
 
     /**
