@@ -367,4 +367,17 @@ class KeepPolicyTest {
         assertEquals(List.of(), plan.actions());
         assertEquals(Set.of("priv/storage/vault.pw"), plan.kept().keySet());
     }
+
+    @Test
+    void shouldMoveAGuestThatADirectoryHasOnAnotherNode() throws IOException {
+        bench.save(NEW, NEW_DISK);
+        SortedMap<String, byte[]> wanted = new TreeMap<>();
+        wanted.put(NEW, null);
+        wanted.put(NEW.replace("/a/", "/b/"), Names.toBytes(NEW_DISK));
+
+        RestorationPlan plan =
+                RestorationPlan.of(wanted, RestorationTarget.of(bench.files()), KeepPolicy.ofApply(Set.of()), true);
+
+        assertEquals(List.copyOf(wanted.keySet()), plan.actions().stream().map(Action::path).toList());
+    }
 }

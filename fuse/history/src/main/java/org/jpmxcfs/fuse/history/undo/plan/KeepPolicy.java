@@ -94,6 +94,13 @@ public record KeepPolicy(
                 }
             }
         }
+        // An apply moves a guest by a deletion and a creation.
+        Set<Long> created =
+                plan.all().stream()
+                        .filter(it -> it.kind() == Kind.CREATE && GuestPath.parse(it.path()) != null)
+                        .map(KeepPolicy::idOf)
+                        .collect(Collectors.toSet());
+        leaving.removeIf(action -> created.contains(idOf(action)));
         judgeGuests(leaving, plan);
         new KeptObjects(this, plan).keep();
     }
@@ -114,7 +121,11 @@ public record KeepPolicy(
     private boolean endsGuest(Action action) throws IOException {
         return action.kind() == Kind.DELETE
                 || (action.kind() == Kind.EXCHANGE
-                        && newGuests.has(GuestPath.parse(action.path()).id()));
+                        && newGuests.has(idOf(action)));
+    }
+
+    private static long idOf(Action onGuest) {
+        return GuestPath.parse(onGuest.path()).id();
     }
 
     private void judgeGuests(List<Action> leaving, ActionPlanner plan) throws IOException {
@@ -142,7 +153,10 @@ public record KeepPolicy(
                         .formatted(
                                 guest.type().command(), guest.id(), Printable.name(guest.node()));
         if (!held.containsAll(disksIn(action.present()))) {
-            return Optional.of(subject + ", and has disks; " + advice);
+            return Optional.of(
+                    index.isPresent()
+                            ? subject + ", and has disks; " + advice
+                            : withRemedy(subject + ", and has disks", guest.toString(), true));
         }
         try {
             RestorationTarget.requireUnlocked(guest, content);
@@ -172,7 +186,7 @@ public record KeepPolicy(
                 contents.put(guest.id(), action.wanted());
             }
         }
-        leaving.forEach(action -> contents.remove(GuestPath.parse(action.path()).id()));
+        leaving.forEach(action -> contents.remove(idOf(action)));
         return contents.values().stream()
                 .flatMap(content -> disksIn(content).stream())
                 .collect(Collectors.toSet());
