@@ -113,6 +113,11 @@ public final class InterruptedNode implements AutoCloseable {
         noteWrite("destroy " + id);
     }
 
+    void delete(String path) throws IOException {
+        append(server, new Mutation.Delete(Location.of(path)));
+        noteWrite("delete " + path);
+    }
+
     void migrate(int id) throws IOException {
         Guest guest = guests.get(id);
         String target =

@@ -130,6 +130,18 @@ class MomentResolverTest {
     }
 
     @Test
+    void shouldRefuseARestoreToATimeInAGapThatHasLostAKey() throws IOException {
+        node.write("pve-www.key");
+        node.begin(Outage.STOPPED_OBSERVER);
+        Instant time = node.now();
+        node.delete("pve-www.key");
+        node.catchUp();
+        use = Use.STATE;
+
+        refused(time, "pve-www.key may have changed");
+    }
+
+    @Test
     void shouldOnlyWarnOfAFileThatHasItsContentAgainAfterAGap() throws IOException {
         node.write("datacenter.cfg", "keyboard: de\n");
         node.begin(Outage.STOPPED_OBSERVER);

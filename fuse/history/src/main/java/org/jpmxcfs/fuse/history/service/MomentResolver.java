@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.service;
 
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -212,6 +213,15 @@ public record MomentResolver(
         long after = gap.lastIndex().getAsLong();
         Subject subject = subjects.after(before);
         SortedSet<String> undecided = settingsChanged(subject, before, after);
+        for (String path : gap.writtenSettings()) {
+            // A restore brings back a key that is missing, although it is runtime state.
+            if (use == Use.STATE
+                    && BackgroundPaths.isGenerated(path)
+                    && subject.includes(path)
+                    && history.versionAt(path, after).isEmpty()) {
+                undecided.add(path);
+            }
+        }
         undecided.removeIf(path -> gap.isLastWrittenBefore(path, time));
         if (!undecided.isEmpty()) {
             throw new UncertainMomentException(
