@@ -67,6 +67,7 @@ import org.slf4j.LoggerFactory;
 public final class HistoryReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryReader.class);
     private static final int SUGGESTIONS_MAX = 5;
+    private static final Duration COUNT_LIMIT = Duration.ofSeconds(5);
 
     private final HistoryService service;
     private final ProgressListener progress;
@@ -352,13 +353,17 @@ public final class HistoryReader implements AutoCloseable {
         return view().changeAt(moment);
     }
 
-    /** What a restore has understood. A file can be restored even if the view cannot be built. */
+    /** What a restore has understood. The restore of a file does not wait for a late view. */
     public String understood(CertainMoment moment, Subject subject) {
-        List<ChangeHead> heads = new ArrayList<>();
         ChangeQuery query = ChangeQuery.of(subject, ChangeFilter.after(moment.index(), _ -> true));
+        HistoryService.Query<List<ChangeHead>> listing =
+                history -> {
+                    List<ChangeHead> heads = new ArrayList<>();
+                    history.view().forEach(query, change -> heads.add(change.head()));
+                    return heads;
+                };
         try {
-            view().forEach(query, change -> heads.add(change.head()));
-            return moment.understood(heads);
+            return moment.understood(view == null ? service.read(COUNT_LIMIT, listing) : listing.of(this));
         } catch (IOException withoutView) {
             return "back to " + moment.words();
         }

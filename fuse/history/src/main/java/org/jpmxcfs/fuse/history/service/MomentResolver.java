@@ -148,15 +148,14 @@ public record MomentResolver(
         Instant time = moment.asTime().orElseThrow();
         Moment sought =
                 use == Use.START && !moment.isNow() ? Moment.at(time.minusMillis(1)) : moment;
-        HistoryReader.Start start = history.start();
         PastMoment found;
         try {
             found = history.readPast(past -> past.examine(sought, history.recording()));
         } catch (BeforeHistoryException _) {
-            return beforeHistory(start, time, use);
+            return beforeHistory(time, use);
         }
-        if (found.index() < start.index()) {
-            return beforeHistory(start, time, use);
+        if (found.gap().isPresent() && found.index() < history.start().index()) {
+            return beforeHistory(time, use);
         }
         if (found.replacement().isPresent()) {
             TreeReplacement replacement = found.replacement().get();
@@ -183,8 +182,8 @@ public record MomentResolver(
      * A young history may undo what one user did in the last hours: it has no older change of that
      * user, and the tree that it began with has no author.
      */
-    private CertainMoment beforeHistory(HistoryReader.Start start, Instant time, Use use)
-            throws IOException {
+    private CertainMoment beforeHistory(Instant time, Use use) throws IOException {
+        HistoryReader.Start start = history.start();
         if (use == Use.START && by.isPresent() && isRecent(time)) {
             return new CertainMoment(start.index(), time, now, List.of());
         }
