@@ -149,8 +149,8 @@ public final class RestoreCommand extends PrintingCommand {
             return "'jpmxcfs blame %s'".formatted(name);
         }
         String moment = ShellWord.of(spec.findOption("--at").originalStringValues().getLast());
-        return (into == null ? "'jpmxcfs undo %s --since=%s'" : "'jpmxcfs blame %s --at=%s'")
-                .formatted(name, moment);
+        return (into == null ? "'jpmxcfs undo %s --since=%s%s'" : "'jpmxcfs blame %s --at=%s%s'")
+                .formatted(name, moment, isDry ? " --dry-run" : "");
     }
 
     /** Without a daemon, nothing else has said what the data directory lacks. */

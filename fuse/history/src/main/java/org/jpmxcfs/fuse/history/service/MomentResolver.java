@@ -97,10 +97,14 @@ public record MomentResolver(
     private void requireOneMeaning(Moment moment, Use use) throws IOException {
         String text = moment.vagueText().orElseThrow();
         if (moment.asTime().isPresent()) {
+            List<Choice> choices = new ArrayList<>(choicesFor(moment.asTime().get(), use));
+            if (use == Use.END) {
+                choices.addFirst(new Choice("now", "for the changes up to now"));
+            }
             throw new UncertainMomentException(
                     "'%s' is still ahead today: it is %s now"
                             .formatted(text, timeText(now.toInstant())),
-                    choicesFor(moment.asTime().get(), use));
+                    choices);
         }
         long number = moment.asIndex().orElseThrow();
         boolean isHeld =
@@ -161,10 +165,10 @@ public record MomentResolver(
             TreeReplacement replacement = found.replacement().get();
             throw new UncertainMomentException(
                     replacement.words(now.getZone())
-                            + ", and only an older node knows the cluster's",
+                            + "; in a cluster, use a node that has been in it for longer",
                     List.of(
-                            entry(replacement.index(), "for the oldest state of today's tree"),
-                            entry(found.index(), "to replace today's tree by the former one")));
+                            entry(replacement.index(), "for the tree that it got"),
+                            entry(found.index(), "for this node's own tree at that time")));
         }
         if (found.hasWrongClock()) {
             throw new UncertainMomentException(
