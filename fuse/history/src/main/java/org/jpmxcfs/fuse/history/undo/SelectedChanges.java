@@ -110,7 +110,7 @@ final class SelectedChanges {
     }
 
     /** Whether the selection has the creation of a present guest, or would without its subject. */
-    private boolean isNewGuest(long id) throws IOException {
+    boolean isNewGuest(long id) throws IOException {
         if (!newGuests.containsKey(id)) {
             List<Change> own = new ArrayList<>();
             for (GuestLife life : context.view().guests().withId(id)) {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.undo;
 
 import static org.jpmxcfs.fuse.history.undo.SelectedChanges.createsGuest;
 
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -108,14 +109,17 @@ final class SelectionUndo {
     private SelectionPlan planOf(Draft draft, List<String> findings) throws IOException {
         RestorationPlan files = draft.plan();
         List<Change> undone = new ArrayList<>();
+        Set<String> written =
+                files.actions().stream().map(it -> PlanPart.fileOf(it.path())).collect(Collectors.toSet());
         List<Change> left = new ArrayList<>();
         List<UndoPlan.Skipped> skipped = new ArrayList<>();
         for (Outcome outcome : outcomes) {
             if (outcome.refusal.isPresent()) {
                 left.add(outcome.change);
                 skipped.add(new UndoPlan.Skipped(outcome.change.head(), outcome.refusal.get()));
-            } else if (!outcome.change.files().stream()
-                    .allMatch(file -> files.kept().containsKey(file.path()))) {
+            } else if (files.kept().isEmpty()
+                    || outcome.change.files().stream()
+                            .anyMatch(file -> written.contains(PlanPart.fileOf(file.path())))) {
                 undone.add(outcome.change);
             }
         }
@@ -344,17 +348,38 @@ final class SelectionUndo {
             undo.requireNoPendingUndo(before);
         }
         List<String> returning = secrets.check(rest, undo, before, next);
-        for (NewGuest guest : stayingGuests.keySet()) {
-            if (change.head().number() > guest.creation.number()
-                    && next.editsSince(before).values().stream()
-                            .flatMap(List::stream)
-                            .flatMap(edit -> NameUse.in(edit).stream())
-                            .anyMatch(use -> use.name().equals(guest.life.key().name()))) {
-                requireRemovable(guest, change);
-            }
+        if (!stayingGuests.isEmpty() || !selection.subject().path().isEmpty()) {
+            requireNoPartOfStayingGuest(change, next.editsSince(before));
         }
         returning.forEach(next::note);
         return next;
+    }
+
+    /** The creation of a new guest may be skipped, or be outside the subject of the selection. */
+    private void requireNoPartOfStayingGuest(Change change, Map<String, List<ObjectChange>> edits)
+            throws IOException {
+        Set<String> names =
+                edits.entrySet().stream()
+                        .filter(file -> !selection.namedPath().equals(Optional.of(file.getKey())))
+                        .flatMap(file -> file.getValue().stream())
+                        .flatMap(edit -> NameUse.in(edit).stream())
+                        .map(NameUse::name)
+                        .collect(Collectors.toSet());
+        for (NewGuest guest : stayingGuests.keySet()) {
+            if (change.head().number() > guest.creation.number()
+                    && names.contains(guest.life.key().name())) {
+                requireRemovable(guest, change);
+            }
+        }
+        for (String name : names) {
+            if (name.matches("\\d{3,9}")
+                    && selected.isNewGuest(Long.parseLong(name))
+                    && changes.stream().noneMatch(it -> createsGuest(it, Long.parseLong(name)))) {
+                throw new RefusedException(
+                        "guest %s is new and stays, so the changes to it are skipped".formatted(name),
+                        "'jpmxcfs undo %s' reverts this one".formatted(change.head().label()));
+            }
+        }
     }
 
     private void requireRemovable(NewGuest guest, Change change) throws RefusedException {

@@ -151,6 +151,15 @@ class KeepPolicyTest {
         assertEquals("made-up\n", bench.text(KEY));
     }
 
+    @Test
+    void shouldNotListAChangeAsUndoneOfWhichAllIsKept() throws IOException {
+        start = bench.save("storage.cfg", NAS + PBS);
+        write(KEY, "made-up\n");
+        write("storage.cfg", NAS + PBS + "\tencryption-key ab:cd\n");
+
+        assertEquals(List.of(), bench.undoAllAfter(start).changes());
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldNotReplaceTheKeyOfNewerBackupsByAnOlderOne(Way way) throws IOException {
@@ -233,7 +242,7 @@ class KeepPolicyTest {
 
         assertEquals(List.of("firewall/100.fw"), report.written());
         assertEquals(1, report.changes().size());
-        assertEquals(List.of("firewall/102.fw"), report.preview().kept());
+        assertContains("guest 102 is new and stays", report.skipped().getFirst().reason());
     }
 
     @Test
