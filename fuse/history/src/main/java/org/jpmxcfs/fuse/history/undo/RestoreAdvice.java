@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,7 @@ record RestoreAdvice(
         if (lacksFile && hasLostFiles()) {
             throw new RefusedException(
                     "files were deleted, and an undo cannot bring back " + PastMoment.someOf(added),
-                    "nothing was changed; " + command + " restores all of them");
+                    "nothing was changed; " + command + " restores all of them, and a path narrows the undo");
         }
         return Optional.of(command + " would also restore " + PastMoment.someOf(added));
     }
@@ -90,14 +91,21 @@ record RestoreAdvice(
         }
     }
 
-    /** Whether a file of many objects was deleted as a whole, which Proxmox never does. */
-    boolean hasLostFiles() {
-        return selected.stream()
-                .filter(change -> change.head().undo().isEmpty())
-                .flatMap(change -> change.files().stream())
-                .filter(file -> file.pathAfter().isEmpty())
-                .map(ChangedFile::path)
-                .anyMatch(
-                        path -> WatchedFiles.paths().contains(path) && ObjectFile.hasObjects(path));
+    /** Whether a file of many objects is missing, and Proxmox has not deleted it. */
+    boolean hasLostFiles() throws IOException {
+        for (Change change : selected) {
+            if (change.head().undo().isPresent() || change.head().madeBy() == ChangeOrigin.PROXMOX) {
+                continue;
+            }
+            for (ChangedFile file : change.files()) {
+                if (file.pathAfter().isEmpty()
+                        && WatchedFiles.paths().contains(file.path())
+                        && ObjectFile.hasObjects(file.path())
+                        && context.target().files().readIfFile(file.path()).isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 }

@@ -358,6 +358,7 @@ class KeepPolicyTest {
     void shouldGoOnAfterSecondFactorsWereDeletedToEndALockOut() throws IOException {
         start = bench.save("priv/tfa.cfg", "{\"users\":{\"ben@pve\":{}}}");
         bench.byHand(files -> files.delete("priv/tfa.cfg"));
+        bench.byHand(files -> files.delete(OPTIONS));
         bench.save(OPTIONS, "keyboard: fr\n");
 
         goBack(Way.UNDO);
