@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import org.jpmxcfs.fuse.history.change.DependentObjects;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -243,14 +245,20 @@ final class SelectedChanges {
                         case Subject.OfGuest guest ->
                                 guest.ownsFile(file.path())
                                         ? file
-                                        : partOf(file, guest::owns, versions);
+                                        : partOf(file, it -> guest.owns(it.key()), versions);
                         case Subject.OfObjects objects ->
                                 file.objects().isEmpty()
                                         ? unlessShared(file, change, context.view())
-                                        : partOf(file, objects::owns, versions);
+                                        : partOf(file, it -> isPartOf(objects, it), versions);
                     });
         }
         return change.withFiles(parts);
+    }
+
+    /** A user also has its place in a group, and a storage that in a pool. */
+    private static boolean isPartOf(Subject.OfObjects subject, ObjectChange edit) {
+        return subject.owns(edit.key())
+                || (edit.effect() == ObjectChange.Effect.CHANGED && DependentObjects.belongsTo(subject.key(), edit));
     }
 
     /** A file without objects, such as that of the passwords, is reverted as a whole. */
@@ -268,7 +276,7 @@ final class SelectedChanges {
     }
 
     private static ChangedFile partOf(
-            ChangedFile file, Predicate<ObjectKey> isOwn, FileVersions versions)
+            ChangedFile file, Predicate<ObjectChange> isOwn, FileVersions versions)
             throws RefusedException {
         Optional<String> path = Optional.of(file.path());
         ChangedFile part =
@@ -285,7 +293,7 @@ final class SelectedChanges {
         try {
             Optional<byte[]> before =
                     FileReversal.withObjectsOf(
-                            file.path(), after, versions.before(file), it -> isOwn.test(it.key()));
+                            file.path(), after, versions.before(file), isOwn);
             versions.add(part, before, after);
         } catch (ConflictException inseparable) {
             throw new RefusedException(inseparable.getMessage(), INSEPARABLE_REMEDY);

@@ -4,6 +4,7 @@ import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.OptionalLong;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -318,5 +319,17 @@ class UndoSinceTest {
                                 Set.of()));
 
         assertEquals(List.of("firewall/cluster.fw"), report.written());
+    }
+
+    @Test
+    void shouldRemoveANamedNewUserFromItsGroup() throws IOException {
+        bench.save("user.cfg", BEN + "group:ops:ben@pve::\n");
+        startHere();
+        bench.save("user.cfg", BEN + EVE + "group:ops:ben@pve,eve@pve::\n");
+        Subject eve = bench.read(it -> it.meanings("eve@pve", "eve@pve", OptionalLong.empty()).chosen());
+
+        bench.undoAll(new UndoSelection(ChangeFilter.after(start, _ -> true), eve, Set.of()));
+
+        assertEquals(before, bench.tree());
     }
 }
