@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.git;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -156,18 +157,16 @@ public final class GitCheckout {
         }
     }
 
+    /** A repository that has a checkout as a subtree has its commits, but other files at the top. */
     private static boolean isCheckout(Path directory) throws IOException {
-        if (!Files.exists(directory.resolve(".git"))) {
+        if (!Files.exists(directory.resolve(".git"))
+                || Stream.concat(Stream.of("nodes"), WatchedFiles.paths().stream())
+                        .map(directory::resolve)
+                        .noneMatch(Files::exists)) {
             return false;
         }
         Git git = new Git(directory);
-        boolean isReadable = isReadable(git);
-        if (isReadable && newestTrailers(git).isPresent()) {
-            return true;
-        }
-        // Where git cannot tell, the files do.
-        return (!isReadable || isShallow(git))
-                && WatchedFiles.paths().stream().map(directory::resolve).anyMatch(Files::exists);
+        return !isReadable(git) || isShallow(git) || newestTrailers(git).isPresent();
     }
 
     private static Optional<TreeTrailers> newestTrailers(Git git) throws IOException {

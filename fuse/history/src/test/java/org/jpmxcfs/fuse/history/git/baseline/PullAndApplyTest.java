@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +91,19 @@ class PullAndApplyTest {
         assertRefused("give " + top + " instead", new Clone(top.resolve("new"), node)::pull);
         assertFalse(Files.exists(top.resolve("new")));
         assertEquals(Set.of("firewall/cluster.fw"), clone.apply("firewall"));
+    }
+
+    @Test
+    void shouldTakeACheckoutThatWasMovedIntoADirectoryOfItsRepositoryForTheTop() throws IOException {
+        Path moved = Files.createDirectory(clone.directory.resolve("site"));
+        try (Stream<Path> files = Files.list(clone.directory)) {
+            for (Path file : files.filter(it -> !it.equals(moved) && !it.endsWith(".git")).toList()) {
+                Files.move(file, moved.resolve(file.getFileName()));
+            }
+        }
+        clone.commit("site/" + FILE, "fr\n");
+
+        assertEquals(Set.of(FILE), new Clone(moved, node).apply(FILE));
     }
 
     @Test
