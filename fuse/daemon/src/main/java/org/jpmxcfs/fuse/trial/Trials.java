@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.trial;
 
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -90,6 +91,10 @@ public final class Trials {
             requireCoverable(path);
             requireKnown(path);
         }
+        if (named.equals(List.of(CorosyncConf.PATH)) && config().isEmpty()) {
+            throw new UserException(
+                    "corosync.conf does not exist, and a trial never reverts the creation of a cluster; name other files");
+        }
         return withNodeFirewalls(named);
     }
 
@@ -111,12 +116,9 @@ public final class Trials {
         if (path.isEmpty() || files.list(parent).contains(name)) {
             return;
         }
-        if (path.equals(CorosyncConf.PATH)) {
-            throw new UserException(
-                    "corosync.conf does not exist, and a trial never reverts the creation of a cluster; leave it out");
-        }
         boolean isOfProxmox =
                 !StateFiles.isUnknown(path)
+                        || ObjectFile.hasObjects(path + "/vnet.fw")
                         || WatchedFiles.paths().stream().anyMatch(it -> it.startsWith(path + '/'));
         if (isOfProxmox
                 && (!path.startsWith("nodes/")

@@ -182,7 +182,6 @@ class TrialsTest {
         "nodes/b/host.fw, no trial was begun",
         "cluster.fw, did you mean firewall/cluster.fw?",
         "zones.cfg, did you mean sdn/zones.cfg?",
-        "corosync.conf, never reverts the creation of a cluster",
         "priv/shadow.cfg, never undone",
         "nodes/a/qemu-server, never undone"
     })
@@ -194,6 +193,14 @@ class TrialsTest {
         assertTrue(said.startsWith(word) && said.contains(reason), said);
     }
 
+    @Test
+    void shouldRefuseAMissingCorosyncConfOnlyIfNothingElseIsCovered() throws IOException {
+        List<String> both = List.of("corosync.conf", "storage.cfg");
+
+        assertEquals(both, trials.pathsFor(both));
+        assertThrows(UserException.class, () -> trials.pathsFor(List.of("corosync.conf")));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -201,6 +208,7 @@ class TrialsTest {
                 "notes",
                 "nodes/a",
                 "sdn",
+                "sdn/firewall",
                 "jobs.cfg",
                 "firewall/7.fw",
                 "nodes/a/host.fw"
