@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.trial;
 
-import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -24,6 +23,7 @@ import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;

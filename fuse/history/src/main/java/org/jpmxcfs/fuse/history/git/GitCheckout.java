@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.history.git;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -19,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.git.AppliedCommit.Blob;
@@ -157,7 +157,9 @@ public final class GitCheckout {
         }
     }
 
-    /** A repository that has a checkout as a subtree has its commits, but other files at the top. */
+    /**
+     * A repository that has a checkout as a subtree has its commits, but other files at the top.
+     */
     private static boolean isCheckout(Path directory) throws IOException {
         if (!Files.exists(directory.resolve(".git"))
                 || Stream.concat(Stream.of("nodes"), WatchedFiles.paths().stream())

@@ -363,7 +363,8 @@ public final class HistoryReader implements AutoCloseable {
                     return heads;
                 };
         try {
-            return moment.understood(view == null ? service.read(COUNT_LIMIT, listing) : listing.of(this));
+            return moment.understood(
+                    view == null ? service.read(COUNT_LIMIT, listing) : listing.of(this));
         } catch (IOException withoutView) {
             return "back to " + moment.words();
         }

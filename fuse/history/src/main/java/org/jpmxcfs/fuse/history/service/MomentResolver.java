@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.history.service;
 
-import org.jpmxcfs.materializer.history.BackgroundPaths;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +25,7 @@ import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.past.TreeReplacement;
 import org.jpmxcfs.fuse.past.UnrecordedPeriod;
 import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.BeforeHistoryException;
 
 /**

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.history.undo;
 
-import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.EntryArgument;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
@@ -67,7 +67,9 @@ record RestoreAdvice(
         if (lacksFile && hasLostFiles()) {
             throw new RefusedException(
                     "files were deleted, and an undo cannot bring back " + PastMoment.someOf(added),
-                    "nothing was changed; " + command + " restores all of them, and a path narrows the undo");
+                    "nothing was changed; "
+                            + command
+                            + " restores all of them, and a path narrows the undo");
         }
         return Optional.of(command + " would also restore " + PastMoment.someOf(added));
     }
@@ -94,7 +96,8 @@ record RestoreAdvice(
     /** Whether a file of many objects is missing, and Proxmox has not deleted it. */
     boolean hasLostFiles() throws IOException {
         for (Change change : selected) {
-            if (change.head().undo().isPresent() || change.head().madeBy() == ChangeOrigin.PROXMOX) {
+            if (change.head().undo().isPresent()
+                    || change.head().madeBy() == ChangeOrigin.PROXMOX) {
                 continue;
             }
             for (ChangedFile file : change.files()) {

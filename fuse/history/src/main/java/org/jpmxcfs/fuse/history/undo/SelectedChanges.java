@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.history.undo;
 
-import org.jpmxcfs.fuse.history.change.DependentObjects;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +21,7 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.DependentObjects;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.plan.KeepPolicy;
@@ -32,7 +31,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -258,7 +257,8 @@ final class SelectedChanges {
     /** A user also has its place in a group, and a storage that in a pool. */
     private static boolean isPartOf(Subject.OfObjects subject, ObjectChange edit) {
         return subject.owns(edit.key())
-                || (edit.effect() == ObjectChange.Effect.CHANGED && DependentObjects.belongsTo(subject.key(), edit));
+                || (edit.effect() == ObjectChange.Effect.CHANGED
+                        && DependentObjects.belongsTo(subject.key(), edit));
     }
 
     /** A file without objects, such as that of the passwords, is reverted as a whole. */
@@ -292,8 +292,7 @@ final class SelectedChanges {
         Optional<byte[]> after = versions.after(file);
         try {
             Optional<byte[]> before =
-                    FileReversal.withObjectsOf(
-                            file.path(), after, versions.before(file), isOwn);
+                    FileReversal.withObjectsOf(file.path(), after, versions.before(file), isOwn);
             versions.add(part, before, after);
         } catch (ConflictException inseparable) {
             throw new RefusedException(inseparable.getMessage(), INSEPARABLE_REMEDY);

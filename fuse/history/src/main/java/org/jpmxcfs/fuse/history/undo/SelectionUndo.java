@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.history.undo;
 
 import static org.jpmxcfs.fuse.history.undo.SelectedChanges.createsGuest;
 
-import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +23,7 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -110,7 +110,9 @@ final class SelectionUndo {
         RestorationPlan files = draft.plan();
         List<Change> undone = new ArrayList<>();
         Set<String> written =
-                files.actions().stream().map(it -> PlanPart.fileOf(it.path())).collect(Collectors.toSet());
+                files.actions().stream()
+                        .map(it -> PlanPart.fileOf(it.path()))
+                        .collect(Collectors.toSet());
         List<Change> left = new ArrayList<>();
         List<UndoPlan.Skipped> skipped = new ArrayList<>();
         for (Outcome outcome : outcomes) {
@@ -376,7 +378,8 @@ final class SelectionUndo {
                     && selected.isNewGuest(Long.parseLong(name))
                     && changes.stream().noneMatch(it -> createsGuest(it, Long.parseLong(name)))) {
                 throw new RefusedException(
-                        "guest %s is new and stays, so the changes to it are skipped".formatted(name),
+                        "guest %s is new and stays, so the changes to it are skipped"
+                                .formatted(name),
                         "'jpmxcfs undo %s' reverts this one".formatted(change.head().label()));
             }
         }

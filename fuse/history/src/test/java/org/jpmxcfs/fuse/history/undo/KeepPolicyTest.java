@@ -386,8 +386,13 @@ class KeepPolicyTest {
         wanted.put(NEW.replace("/a/", "/b/"), Names.toBytes(NEW_DISK));
 
         RestorationPlan plan =
-                RestorationPlan.of(wanted, RestorationTarget.of(bench.files()), KeepPolicy.ofApply(Set.of()), true);
+                RestorationPlan.of(
+                        wanted,
+                        RestorationTarget.of(bench.files()),
+                        KeepPolicy.ofApply(Set.of()),
+                        true);
 
-        assertEquals(List.copyOf(wanted.keySet()), plan.actions().stream().map(Action::path).toList());
+        assertEquals(
+                List.copyOf(wanted.keySet()), plan.actions().stream().map(Action::path).toList());
     }
 }

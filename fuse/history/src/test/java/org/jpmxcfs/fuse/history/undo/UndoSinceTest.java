@@ -4,12 +4,12 @@ import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.OptionalLong;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.view.Subject;
@@ -326,7 +326,8 @@ class UndoSinceTest {
         bench.save("user.cfg", BEN + "group:ops:ben@pve::\n");
         startHere();
         bench.save("user.cfg", BEN + EVE + "group:ops:ben@pve,eve@pve::\n");
-        Subject eve = bench.read(it -> it.meanings("eve@pve", "eve@pve", OptionalLong.empty()).chosen());
+        Subject eve =
+                bench.read(it -> it.meanings("eve@pve", "eve@pve", OptionalLong.empty()).chosen());
 
         bench.undoAll(new UndoSelection(ChangeFilter.after(start, _ -> true), eve, Set.of()));
 

@@ -97,7 +97,8 @@ public record KeepPolicy(
         // An apply moves a guest by a deletion and a creation.
         Set<Long> created =
                 plan.all().stream()
-                        .filter(it -> it.kind() == Kind.CREATE && GuestPath.parse(it.path()) != null)
+                        .filter(it ->
+                                it.kind() == Kind.CREATE && GuestPath.parse(it.path()) != null)
                         .map(KeepPolicy::idOf)
                         .collect(Collectors.toSet());
         leaving.removeIf(action -> created.contains(idOf(action)));
@@ -120,8 +121,7 @@ public record KeepPolicy(
 
     private boolean endsGuest(Action action) throws IOException {
         return action.kind() == Kind.DELETE
-                || (action.kind() == Kind.EXCHANGE
-                        && newGuests.has(idOf(action)));
+                || (action.kind() == Kind.EXCHANGE && newGuests.has(idOf(action)));
     }
 
     private static long idOf(Action onGuest) {

@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.history.undo.plan;
 
-import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +20,7 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
+import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;

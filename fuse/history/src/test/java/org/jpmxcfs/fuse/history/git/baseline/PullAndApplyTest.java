@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.DiskNames;
@@ -94,10 +94,12 @@ class PullAndApplyTest {
     }
 
     @Test
-    void shouldTakeACheckoutThatWasMovedIntoADirectoryOfItsRepositoryForTheTop() throws IOException {
+    void shouldTakeACheckoutThatWasMovedIntoADirectoryOfItsRepositoryForTheTop()
+            throws IOException {
         Path moved = Files.createDirectory(clone.directory.resolve("site"));
         try (Stream<Path> files = Files.list(clone.directory)) {
-            for (Path file : files.filter(it -> !it.equals(moved) && !it.endsWith(".git")).toList()) {
+            for (Path file :
+                    files.filter(it -> !it.equals(moved) && !it.endsWith(".git")).toList()) {
                 Files.move(file, moved.resolve(file.getFileName()));
             }
         }
