@@ -338,8 +338,8 @@ class GoingBackModelTest {
 
     /**
      * A filter writes only what the whole undo writes too, or what is as it was only because other
-     * changes have set it back. A subject may also take its part out of a change that is skipped
-     * whole.
+     * changes have set it back. It may also reach what a skipped change of several objects blocks,
+     * but no new guest with disks.
      */
     private void checkNarrowing(
             long moment, UndoPlan plain, UndoPlan narrowed, UndoSelection filter)
@@ -350,8 +350,12 @@ class GoingBackModelTest {
         added.retainAll(present.differences(trees.get(moment)));
         for (UndoPlan.Skipped skipped : plain.skipped()) {
             Change whole = bench.change(skipped.change().number());
-            if (!filter.subject().path().isEmpty() && whole.objects().size() > 1) {
-                added.removeIf(setBy(whole));
+            if (whole.objects().size() > 1) {
+                added.removeIf(
+                        setBy(whole)
+                                .and(it ->
+                                        !present.guestsWithDisks().contains(it.key())
+                                                || has(trees.get(moment), it.key())));
             }
         }
         assertNone(
