@@ -128,6 +128,22 @@ class HistoryPagesTest {
     }
 
     @Test
+    void shouldReportTheFindingsOfARestore() throws Exception {
+        node.files().makeDirectoriesAbove("nodes/node1/qemu-server/100.conf");
+        write("storage.cfg", "dir: local\n");
+        long then = client.json("/tree").get("index").asLong();
+        write("storage.cfg", "dir: local\n\ndir: fast\n\tcontent images\n");
+        write("nodes/node1/qemu-server/100.conf", "scsi0: fast:100/vm-100-disk-0.raw\n");
+
+        JsonNode preview =
+                restore(
+                        200,
+                        "{\"path\":\"storage.cfg\",\"at\":\"%d\",\"dryRun\":true}".formatted(then));
+
+        assertTrue(preview.get("findings").toString().contains("fast"), preview::toString);
+    }
+
+    @Test
     void shouldPlanWithAsManyRoundTripsForManyGuestsAsForFew() throws Exception {
         for (String directory : List.of("nodes", "nodes/node1", "nodes/node1/qemu-server")) {
             node.files().makeDirectory(directory);

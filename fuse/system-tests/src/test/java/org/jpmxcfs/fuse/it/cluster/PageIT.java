@@ -88,6 +88,40 @@ class PageIT {
     }
 
     @Test
+    void shouldRestoreADirectoryAsItWasBeforeItsRemovalAndNameWhatItKeeps() throws IOException {
+        // given
+        Path hooks = cluster.member(1).path("hooks");
+        patiently(() -> Files.createDirectory(hooks));
+        writeOnAll("hooks/start.sh", "true\n");
+        patiently(() -> Files.createDirectory(hooks.resolve("empty")));
+        for (String path : List.of("hooks/start.sh", "hooks/empty", "hooks")) {
+            patiently(() -> Files.delete(cluster.member(2).path(path)));
+        }
+
+        // when
+        browser.open(SITE + "/#/files/hooks");
+        browser.click(".side:first-child .restore:enabled:not([aria-disabled])");
+        browser.awaitText("dialog", "back to ");
+        browser.click("dialog .primary");
+
+        // then
+        browser.awaitText("#notices", "Restored: 3 changes made");
+        assertEquals("true\n", Files.readString(hooks.resolve("start.sh")));
+
+        // when
+        writeOnAll("hooks/new.sh", "false\n");
+        browser.open(SITE + "/#/files/");
+        browser.open(SITE + "/#/files/hooks");
+        browser.awaitText(".diff .added", "false");
+        browser.click(".side:first-child .restore:enabled:not([aria-disabled])");
+
+        // then
+        browser.awaitText("dialog", "differs only in parts that this restore keeps");
+        browser.awaitText("dialog", "is kept: it may hold more than settings");
+        browser.click("dialog footer button");
+    }
+
+    @Test
     void shouldShowWhoChangedAGuestAndWhat() throws IOException {
         // given
         patiently(() -> {
