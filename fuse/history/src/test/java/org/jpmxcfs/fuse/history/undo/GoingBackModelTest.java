@@ -324,7 +324,7 @@ class GoingBackModelTest {
 
         Set<String> files = new HashSet<>(IRREPLACEABLE);
         files.retainAll(present.files().keySet());
-        count("kept file", (int) files.stream().filter(plan.kept()::containsKey).count());
+        count("kept file", (int) files.stream().filter(it -> plan.kept().containsKey(it)).count());
         files.removeIf(result.files()::containsKey);
         assertNone(files, "removed", moment, what);
 
