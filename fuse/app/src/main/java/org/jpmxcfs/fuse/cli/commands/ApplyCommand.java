@@ -100,7 +100,8 @@ public final class ApplyCommand extends PrintingCommand {
         DirectoryMerge merge = baseline.compare(mount, isOverwriting, this::note);
         Drift drift = merge.toWrite();
         RestorationPlan plan = drift.plan(tree, isPruning);
-        PlanReport report = PlanReport.of(plan);
+        List<ConfigFault> added = plan.addedFaults();
+        PlanReport report = PlanReport.of(plan, plan.notes(), plan.newFindings(added));
         show(drift, plan);
         report.notes().forEach(this::note);
         new PlanOutput(textOutput()).kept(report);
@@ -114,7 +115,7 @@ public final class ApplyCommand extends PrintingCommand {
             }
             return;
         }
-        checkFindings(plan);
+        checkFindings(added);
         if (check != null) {
             runCheck(drift);
         }
@@ -168,8 +169,7 @@ public final class ApplyCommand extends PrintingCommand {
     }
 
     /** Names the findings that the new files bring. Fails if Proxmox would drop parts of them. */
-    private void checkFindings(RestorationPlan plan) throws IOException {
-        List<ConfigFault> added = plan.addedFaults();
+    private void checkFindings(List<ConfigFault> added) throws UserException {
         CheckCommand.warn(added, err);
         boolean isDropped =
                 added.stream()

@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,12 +30,7 @@ public record PlanReport(
     static final PlanReport NONE =
             new PlanReport(null, List.of(), Collections.emptySortedMap(), List.of(), List.of(), "");
 
-    /** The report of an apply. */
-    public static PlanReport of(RestorationPlan files) throws IOException {
-        return of(files, files.notes(), files.newFindings());
-    }
-
-    static PlanReport of(RestorationPlan files, List<String> notes, List<String> findings) {
+    public static PlanReport of(RestorationPlan files, List<String> notes, List<String> findings) {
         SortedMap<String, String> kept = new TreeMap<>();
         files.kept().forEach((path, reason) -> kept.put(Printable.path(path), reason));
         return new PlanReport(null, PlanPreview.of(files), kept, notes, findings, files.digest());

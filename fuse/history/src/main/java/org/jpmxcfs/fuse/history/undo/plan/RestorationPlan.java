@@ -296,8 +296,13 @@ public final class RestorationPlan {
 
     /** A line for each finding that the tree would have afterwards, and does not have now. */
     public List<String> newFindings() throws IOException {
+        return newFindings(addedFaults());
+    }
+
+    /** The same from its {@link #addedFaults}. */
+    public List<String> newFindings(List<ConfigFault> added) {
         Stream<String> ofCheck =
-                addedFaults().stream()
+                added.stream()
                         .map(ConfigFault::finding)
                         .filter(finding -> !finding.hint())
                         .map(ConfigCheck.Finding::line);
