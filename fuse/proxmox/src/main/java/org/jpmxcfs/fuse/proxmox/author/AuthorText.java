@@ -88,20 +88,26 @@ public final class AuthorText {
         if (!by.isHa() && !isForApi(by)) {
             names.add(Integer.toUnsignedString(by.person()));
         }
-        String apiUser = by.isHa() ? "" : ProxmoxText.decode(by.apiUser());
-        for (int end = apiUser.length(); end > 0; end--) {
-            if (end == apiUser.length() || "!@".indexOf(apiUser.charAt(end)) >= 0) {
-                names.add(apiUser.substring(0, end));
-            }
+        if (!by.isHa()) {
+            names.addAll(namesOfApiUser(ProxmoxText.decode(by.apiUser())));
         }
         return names;
     }
 
     /** Whether a name is that of a user or token of Proxmox, with or without realm and token. */
     public static boolean isUserNamed(String apiUser, String name) {
-        return name.equals(apiUser)
-                || apiUser.startsWith(name + '!')
-                || apiUser.startsWith(name + '@');
+        return name.equals(apiUser) || namesOfApiUser(apiUser).contains(name);
+    }
+
+    /** Such as {@code ci@pve!tf}, {@code ci@pve} and {@code ci}. */
+    private static List<String> namesOfApiUser(String apiUser) {
+        List<String> names = new ArrayList<>();
+        for (int end = apiUser.length(); end > 0; end--) {
+            if (end == apiUser.length() || "!@".indexOf(apiUser.charAt(end)) >= 0) {
+                names.add(apiUser.substring(0, end));
+            }
+        }
+        return names;
     }
 
     /**
