@@ -106,9 +106,9 @@ public final class UserFile {
             return String.join(":", parts);
         }
 
-        /** Whether it has a value that an older Proxmox would drop when it saves the file. */
-        public boolean hasNewerFields() {
-            return fields.stream().skip(type.commonCount).anyMatch(it -> !it.value().isEmpty());
+        /** Whether it has a value that Proxmox may drop when it saves the file. */
+        public boolean hasExtraFields() {
+            return !value(EXTRA_FIELDS).isEmpty();
         }
 
         /** Why Proxmox ignores it wherever it stands. */

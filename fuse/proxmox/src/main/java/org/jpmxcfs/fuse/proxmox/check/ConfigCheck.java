@@ -54,7 +54,7 @@ public final class ConfigCheck {
     }
 
     /**
-     * Whether every version of Proxmox reads a file as it is written. Its API cannot address what
+     * Whether Proxmox reads a file as it is written. Its API cannot address what
      * it ignores, and its next save drops that.
      */
     public static boolean isReadWhole(
@@ -65,7 +65,7 @@ public final class ConfigCheck {
         }
         files.update(path, Optional.of(content));
         return files.isReadWhole(path)
-                && files.users().stream().noneMatch(UserFile.Entry::hasNewerFields)
+                && files.users().stream().noneMatch(UserFile.Entry::hasExtraFields)
                 && SettingsCheck.of(files).isEmpty()
                 && new ReferenceCheck(files)
                         .missing().stream()
