@@ -58,16 +58,22 @@ public final class ClusterMap implements AutoCloseable {
     /**
      * Reads what has changed since the last call, if anything has; returns whether that is so.
      *
-     * @throws CorosyncCallException if Corosync has ended
+     * @throws CorosyncCallException if Corosync has ended, or fails to answer for a key. Nothing of
+     *     that reading is used
      */
     public boolean refresh() throws CorosyncCallException {
         check("cmap_dispatch", cmap.cmap_dispatch(handle, LibCmap.ALL_NONBLOCKING));
         if (!isStale) {
             return false;
         }
+        ConfiguredCluster configured = read();
+        List<Member> known = new ArrayList<>();
+        for (ConfiguredCluster.Node node : configured.nodes()) {
+            member(node.id()).ifPresent(known::add);
+        }
+        cluster = configured;
+        members = List.copyOf(known);
         isStale = false;
-        cluster = read();
-        members = cluster.nodes().stream().flatMap(node -> member(node.id()).stream()).toList();
         return true;
     }
 
@@ -96,11 +102,11 @@ public final class ClusterMap implements AutoCloseable {
         isStale = true;
     }
 
-    private ConfiguredCluster read() {
+    private ConfiguredCluster read() throws CorosyncCallException {
         List<ConfiguredCluster.Node> nodes = new ArrayList<>();
         int[] id = new int[1];
         String node = NODES + 0;
-        while (cmap.cmap_get_uint32(handle, node + ".nodeid", id) == ResultCode.OK) {
+        while (isFound(cmap.cmap_get_uint32(handle, node + ".nodeid", id))) {
             String name = text(node + ".name");
             nodes.add(new ConfiguredCluster.Node(id[0], name, text(node + ".ring0_addr")));
             node = NODES + nodes.size();
@@ -111,27 +117,36 @@ public final class ClusterMap implements AutoCloseable {
     }
 
     /** Empty for a node that has not been a member since Corosync has run here. */
-    private Optional<Member> member(int id) {
+    private Optional<Member> member(int id) throws CorosyncCallException {
         String member = MEMBERS + Integer.toUnsignedString(id);
         boolean isJoined = text(member + ".status").equals("joined");
         return number(member + ".config_version").map(version -> new Member(id, isJoined, version));
     }
 
-    private Optional<Long> number(String name) {
+    private Optional<Long> number(String name) throws CorosyncCallException {
         long[] value = new long[1];
-        return cmap.cmap_get_uint64(handle, name, value) == ResultCode.OK
+        return isFound(cmap.cmap_get_uint64(handle, name, value))
                 ? Optional.of(value[0])
                 : Optional.empty();
     }
 
-    private String text(String name) {
+    private String text(String name) throws CorosyncCallException {
         long[] address = new long[1];
-        if (cmap.cmap_get_string(handle, name, address) != ResultCode.OK) {
+        if (!isFound(cmap.cmap_get_string(handle, name, address))) {
             return "";
         }
         Pointer memory = Pointer.wrap(Native.RUNTIME, address[0]);
         String text = memory.getString(0);
         libc.free(memory);
         return text;
+    }
+
+    /** A key of another type counts as missing, because each further reading would fail, too. */
+    private static boolean isFound(int result) throws CorosyncCallException {
+        if (result == ResultCode.NOT_EXIST || result == ResultCode.INVALID_PARAM) {
+            return false;
+        }
+        check("cmap_get", result);
+        return true;
     }
 }

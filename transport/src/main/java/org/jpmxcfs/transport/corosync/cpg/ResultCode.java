@@ -8,6 +8,7 @@ final class ResultCode {
     static final int TRY_AGAIN = 6;
     static final int INVALID_PARAM = 7;
     static final int BAD_HANDLE = 9;
+    static final int NOT_EXIST = 12;
 
     private ResultCode() {}
 
@@ -24,7 +25,7 @@ final class ResultCode {
             case INVALID_PARAM -> "CS_ERR_INVALID_PARAM: corosync rejected an invalid parameter";
             case BAD_HANDLE -> "CS_ERR_BAD_HANDLE: the connection is closed";
             case 11 -> "CS_ERR_ACCESS: not allowed, run as root";
-            case 12 -> "CS_ERR_NOT_EXIST";
+            case NOT_EXIST -> "CS_ERR_NOT_EXIST";
             case 14 -> "CS_ERR_EXIST";
             case 20 -> "CS_ERR_BAD_OPERATION";
             case 100 -> "CS_ERR_SECURITY: not allowed, run as root";
