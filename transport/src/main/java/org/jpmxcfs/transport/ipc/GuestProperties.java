@@ -26,6 +26,8 @@ public final class GuestProperties {
     /** Tools ask for one or two. Beyond this limit the earlier ones are forgotten. */
     private static final int NAMES_MAX = 16;
 
+    private static final String BLANKS = " \t\r\f\013"; // those of isspace(3)
+
     private final ClusterView view;
     private final Set<String> keptNames = new HashSet<>();
     private Map<Long, Known> guests = Map.of(); // as of the last request for all
@@ -40,12 +42,27 @@ public final class GuestProperties {
             String start = "\n" + name + ":";
             for (int at = text.lastIndexOf(start); at >= 0; at = text.lastIndexOf(start, at - 1)) {
                 int from = at + start.length();
-                String value = text.substring(from, text.indexOf('\n', from)).strip();
+                String value = valueIn(from, text.indexOf('\n', from));
                 if (!value.isEmpty()) {
                     return Names.toTextReplacing(value);
                 }
             }
             return null;
+        }
+
+        /** As in pmxcfs, the last of only blanks is a value, and a value ends at a NUL. */
+        private String valueIn(int from, int to) {
+            int start = from;
+            int end = to;
+            while (start < end - 1 && BLANKS.indexOf(text.charAt(start)) >= 0) {
+                start++;
+            }
+            while (start < end - 1 && BLANKS.indexOf(text.charAt(end - 1)) >= 0) {
+                end--;
+            }
+            String value = text.substring(start, end);
+            int nul = value.indexOf('\0');
+            return nul < 0 ? value : value.substring(0, nul);
         }
     }
 

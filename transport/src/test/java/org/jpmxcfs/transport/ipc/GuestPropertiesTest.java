@@ -46,6 +46,16 @@ class GuestPropertiesTest {
     }
 
     @Test
+    void shouldCountALineOfBlanksAndEndAValueAtANul() throws Exception {
+        // given
+        view.withGuest(100, "a: first\na: \t \nb: one \0two\nc: first\nc: \0two\nd: first\nd:\n");
+        // then
+        assertEquals(
+                Map.of("100", Map.of("a", " ", "b", "one ", "c", "first", "d", "first")),
+                all("a", "b", "c", "d"));
+    }
+
+    @Test
     void shouldStayJsonWhenValueHasQuotesControlCharactersOrOtherBytes() throws Exception {
         // given
         view.withGuest(100, "a: \"\\ \u0001\u001f" + Names.ofText("\u00e4\u20ac") + "\n");
