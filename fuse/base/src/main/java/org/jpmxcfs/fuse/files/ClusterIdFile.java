@@ -19,7 +19,7 @@ import org.jpmxcfs.transport.Sequencer;
 
 /**
  * The file that identifies a cluster, or a single node, to Proxmox. The daemon writes it once;
- * clients of the mount only read it. SPEC, section "The cluster's id".
+ * clients of the mount only read it, or remove it in local mode. SPEC, section "The cluster's id".
  */
 public final class ClusterIdFile {
     public static final String PATH = "cluster-id";

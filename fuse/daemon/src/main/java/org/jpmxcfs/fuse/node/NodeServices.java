@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.LinkRequests;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DaemonCommands;
+import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
@@ -282,6 +283,9 @@ final class NodeServices extends NodePart {
                         config.nodeName(),
                         mount.gid(),
                         config.mount().get().chmod());
+        if (config.engine() == Engine.LOCAL) {
+            operations.allowRemovalOfClusterId();
+        }
         started(mount.mount(operations, engine, storage));
     }
 

@@ -69,6 +69,7 @@ public class TreeOperations {
     private final WaitingSyncs syncs;
     private volatile Runnable beforeWait = () -> {};
     private volatile Runnable beforeAppend = () -> {};
+    private volatile boolean isClusterIdRemovable;
 
     /**
      * Serves the present tree and changes it through {@code sequencer}.
@@ -366,7 +367,7 @@ public class TreeOperations {
 
     /** Renames an entry. It may replace a file or an empty directory. */
     public int rename(Caller caller, Location from, Location to) {
-        return isReserved(from) || isReserved(to) || isClusterId(from)
+        return isReserved(from) || isReserved(to) || (isClusterId(from) && !isClusterIdRemovable)
                 ? -Errnos.EACCES
                 : submit(caller, to, new Mutation.Rename(from, to));
     }
@@ -455,6 +456,14 @@ public class TreeOperations {
         beforeAppend = action;
     }
 
+    /**
+     * Lets clients remove {@code cluster-id} or move it away, as forced local mode does. That is
+     * how a separated or cloned node gets an id of its own.
+     */
+    public void allowRemovalOfClusterId() {
+        isClusterIdRemovable = true;
+    }
+
     /** The location of the entry with this inode, whether or not it still exists. */
     public Location at(long inode) {
         String computed = ComputedInodes.includes(inode) ? computedNames.get(inode) : null;
@@ -499,7 +508,7 @@ public class TreeOperations {
         if (caller.hasChanged()) {
             return confirm(mutation);
         }
-        if (isClusterId(at) && !removesDirectory(mutation)) {
+        if (isClusterId(at) && !isAllowedOnClusterId(mutation)) {
             return -Errnos.EACCES; // clients may only read that file
         }
         return mutation instanceof Mutation.Write write && write.isAppend()
@@ -569,10 +578,10 @@ public class TreeOperations {
         return ClusterIdFile.isAt(at, trees.get());
     }
 
-    private boolean removesDirectory(Mutation mutation) {
+    private boolean isAllowedOnClusterId(Mutation mutation) {
         Attributes entry =
                 mutation instanceof Mutation.Delete ? trees.get().find(mutation.at()) : null;
-        return entry != null && entry.isDirectory();
+        return entry != null && (entry.isDirectory() || isClusterIdRemovable);
     }
 
     private static boolean isEvicted(Tree tree, Location at) {

@@ -152,6 +152,22 @@ class TreeOperationsTest {
     }
 
     @Test
+    void shouldAllowOnlyTheRemovalOfTheClusterIdInLocalMode() {
+        Location id = Location.of("cluster-id");
+        Location aside = Location.of("former-id");
+        operations.allowRemovalOfClusterId();
+        order.submit(new Mutation.Create(id));
+
+        assertEquals(-Errnos.EACCES, operations.open(CALLER, id, WRITE_ONLY));
+        assertEquals(-Errnos.EACCES, operations.truncate(CALLER, id, 0));
+        assertEquals(0, operations.rename(CALLER, id, aside));
+        assertEquals(-Errnos.EACCES, operations.rename(CALLER, aside, id));
+        assertEquals(-Errnos.EACCES, operations.create(CALLER, id));
+        order.submit(new Mutation.Create(id));
+        assertEquals(0, operations.remove(CALLER, id));
+    }
+
+    @Test
     void shouldProtectNeitherADirectoryInPlaceOfTheClusterIdNorItsNameElsewhere() {
         order.submit(new Mutation.MakeDirectory(Location.of("cluster-id")));
         Location elsewhere = new Location(tree.find("dir").inode(), "cluster-id");
