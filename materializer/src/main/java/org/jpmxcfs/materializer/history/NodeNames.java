@@ -19,6 +19,7 @@ import org.jpmxcfs.materializer.views.LogLine;
  */
 public record NodeNames(Map<Integer, String> names) {
     private static final int LOCAL = 0;
+    private static final Pattern COMMENT = Pattern.compile("(?md)^[ \\t]*#.*");
     private static final Pattern NODE = Pattern.compile("(?m)^\\s*node\\s*\\{[^}]*}");
     private static final Pattern NAME = Pattern.compile("(?m)^\\s*name:\\s*(.*\\S)");
     private static final Pattern ID = Pattern.compile("(?m)^\\s*nodeid:\\s*(\\d{1,9})\\s*$");
@@ -49,7 +50,8 @@ public record NodeNames(Map<Integer, String> names) {
 
     /** Reads sections such as {@code node { name: a nodeid: 1 }}; see corosync.conf(5). */
     private static void read(String config, Map<Integer, String> names) {
-        for (MatchResult node : NODE.matcher(config).results().toList()) {
+        String settings = COMMENT.matcher(config).replaceAll("");
+        for (MatchResult node : NODE.matcher(settings).results().toList()) {
             Matcher name = NAME.matcher(node.group());
             Matcher id = ID.matcher(node.group());
             if (name.find() && id.find()) {

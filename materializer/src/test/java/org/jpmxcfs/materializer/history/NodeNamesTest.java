@@ -24,6 +24,7 @@ class NodeNamesTest {
                   }
                   node {
                     nodeid: 2
+                    # set by {installer}
                     name: beta
                   }
                 }

@@ -54,9 +54,28 @@ public record ConfiguredCluster(String name, long version, List<Node> nodes) {
                 text(totem, "cluster_name"), Section.last(totem, "config_version").number(), nodes);
     }
 
-    public static boolean hasQuorumDevice(byte[] content) throws CorosyncException {
+    /**
+     * What decides on quorum.
+     *
+     * @param total the votes of all nodes
+     * @param expected {@code expected_votes}; 0 when it is not set
+     */
+    public record Votes(long total, long expected, boolean isTwoNode, boolean hasDevice) {}
+
+    public static Votes votes(byte[] content) throws CorosyncException {
         Section file = Section.read(content);
-        return file.all("quorum").stream().anyMatch(quorum -> !quorum.all("device").isEmpty());
+        long total =
+                file.all(CorosyncConf.NODE_LIST).stream()
+                        .flatMap(list -> list.all(CorosyncConf.NODE).stream())
+                        .map(node -> Section.last(List.of(node), "quorum_votes"))
+                        .mapToLong(votes -> votes.isNumber() ? votes.number() : 1)
+                        .sum();
+        List<Section> quorum = file.all("quorum");
+        return new Votes(
+                total,
+                Section.last(quorum, "expected_votes").number(),
+                Section.last(quorum, "two_node").number() == 1,
+                quorum.stream().anyMatch(section -> !section.all("device").isEmpty()));
     }
 
     /** The name of a node; empty when it is not configured. */

@@ -177,6 +177,26 @@ class NodeRenameTest {
     }
 
     @Test
+    void shouldRefuseAHostNameAsAddressButNotInAComment() throws Exception {
+        // given
+        Member member = new Member(2, "b", "10.0.0.2", 5410, true);
+        String conf = new String(CorosyncConf.fresh("home", member).toBytes());
+        NodeRename rename = rename("new");
+
+        // when
+        StoppedMachine.write(machine, Map.of("corosync.conf", conf.replace("10.0.0.2", "b")));
+        UserException refused =
+                assertThrows(
+                        UserException.class,
+                        () -> StoppedMachine.change(machine, rename::changeSharedTree));
+        StoppedMachine.write(machine, Map.of("corosync.conf", "# ring0_addr: b\n" + conf));
+        StoppedMachine.change(machine, rename::changeSharedTree);
+
+        // then
+        assertTrue(refused.getMessage().contains("(ring0_addr: b)"), refused.getMessage());
+    }
+
+    @Test
     void shouldRefuseANameThatAnotherMemberStillHas() throws Exception {
         // given
         List<OrderStatus.Member> members =

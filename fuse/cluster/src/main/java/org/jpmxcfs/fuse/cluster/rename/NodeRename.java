@@ -159,7 +159,9 @@ public record NodeRename(
                     "the cluster has a node " + to + " already: choose another name");
         }
         Matcher address =
-                Pattern.compile("ring\\d+_addr:\\s*%s(\\.\\S*)?\\s".formatted(Pattern.quote(from)))
+                Pattern.compile(
+                                "(?m)^[ \\t]*ring\\d+_addr:\\s*%s(\\.\\S*)?\\s"
+                                        .formatted(Pattern.quote(from)))
                         .matcher(Names.ofBytes(conf.toBytes()));
         if (address.find()) {
             obstacles.add(

@@ -37,7 +37,7 @@ public record Obstacles(SharedFiles tree, List<Obstacle> list) {
     void addQuorumDevice() throws IOException {
         Optional<byte[]> conf = tree.read(CorosyncConf.PATH);
         try {
-            if (conf.isPresent() && ConfiguredCluster.hasQuorumDevice(conf.get())) {
+            if (conf.isPresent() && ConfiguredCluster.votes(conf.get()).hasDevice()) {
                 add(
                         Risk.QDEVICE,
                         "the cluster has a QDevice, whose votes depend on the number of nodes: run 'pvecm qdevice remove' while all nodes are online, and set it up again afterwards");

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.log.model.Member;
@@ -16,6 +15,7 @@ import org.jpmxcfs.log.util.ShellWord;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 
 /** Finds where corosync.conf contradicts itself, or the nodes and guests of the tree. */
 final class ClusterCheck {
@@ -39,7 +39,9 @@ final class ClusterCheck {
         if (conf.parsed().isEmpty()) {
             check.addOfConf(conf.fault());
         } else {
-            check.checkVotes(conf.parsed().get().nodes());
+            List<ConfiguredCluster.Node> nodes = conf.parsed().get().nodes();
+            check.checkNodes(nodes);
+            check.checkVotes(content.get(), nodes.size());
             check.checkDirectories();
             context.witnesses().forEach(check::checkWitness);
         }
@@ -73,7 +75,7 @@ final class ClusterCheck {
                                 ConfigFiles.node(node).or(CONF::equals))));
     }
 
-    private void checkVotes(List<ConfiguredCluster.Node> nodes) {
+    private void checkNodes(List<ConfiguredCluster.Node> nodes) {
         long idCount = nodes.stream().map(ConfiguredCluster.Node::id).distinct().count();
         if (files.members().size() < nodes.size()) {
             addOfConf("two nodes have the same name");
@@ -81,25 +83,22 @@ final class ClusterCheck {
         if (idCount < nodes.size()) {
             addOfConf("two nodes have the same id");
         }
-        String conf = files.text(CONF);
-        List<Integer> given = numbers("quorum_votes", conf);
-        int votes = nodes.size() - given.size() + given.stream().mapToInt(vote -> vote).sum();
-        for (int expected : numbers("expected_votes", conf)) {
-            if (expected != votes && !conf.contains("device {")) {
-                addOfConf("expected_votes is %d, and the nodes have %d".formatted(expected, votes));
-            }
-        }
-        if (numbers("two_node", conf).contains(1) && nodes.size() != 2) {
-            addOfConf("two_node is set, and the cluster has " + Plural.of(nodes.size(), "node"));
-        }
     }
 
-    private static List<Integer> numbers(String key, String conf) {
-        return Pattern.compile("\\b" + key + ":\\s*(\\d{1,6})\\b")
-                .matcher(conf)
-                .results()
-                .map(found -> Integer.parseInt(found.group(1)))
-                .toList();
+    private void checkVotes(byte[] content, int nodeCount) {
+        try {
+            ConfiguredCluster.Votes votes = ConfiguredCluster.votes(content);
+            if (votes.expected() != 0 && votes.expected() != votes.total() && !votes.hasDevice()) {
+                addOfConf(
+                        "expected_votes is %d, and the nodes have %d"
+                                .formatted(votes.expected(), votes.total()));
+            }
+            if (votes.isTwoNode() && nodeCount != 2) {
+                addOfConf("two_node is set, and the cluster has " + Plural.of(nodeCount, "node"));
+            }
+        } catch (CorosyncException unreadable) {
+            addOfConf(unreadable.getMessage());
+        }
     }
 
     private void checkDirectories() {

@@ -551,6 +551,10 @@ class ConfigCheckTest {
                     name: b;nodeid: 2;quorum_votes: 3 | expected_votes: 4 |
                     name: b;nodeid: 2;quorum_votes: 3 | expected_votes: 2 | expected_votes is 2, and the nodes have 4
                     name: b;nodeid: 2;ring0_addr: 10.0.0.3;};node {;name: c;nodeid: 3 | two_node: 1 | two_node is set, and the cluster has 3 nodes
+                    name: b;nodeid: 2;};node {;name: c;nodeid: 3 | provider: x;#two_node: 1;# expected_votes: 2 |
+                    name: b;nodeid: 2;#quorum_votes: 3 | expected_votes: 2 |
+                    name: b;nodeid: 2                 | expected_votes: 3;device {;votes: 1;} |
+                    name: b;nodeid: 2                 | expected_votes: 3;#device {;#} | expected_votes is 3, and the nodes have 2
                     """)
     void shouldFindWhereCorosyncConfContradictsItself(String second, String quorum, String text) {
         String conf =
