@@ -25,6 +25,10 @@ public record Diagnostic(int line, Kind kind, String message) {
         return new Diagnostic(line, Kind.IGNORED, "Proxmox ignores it: " + reason);
     }
 
+    static Diagnostic ignoredPart(int line, String part, String reason) {
+        return new Diagnostic(line, Kind.IGNORED, "Proxmox ignores the " + part + ": " + reason);
+    }
+
     static Diagnostic outdated(int line, String reason) {
         return new Diagnostic(
                 line, Kind.OUTDATED, "it is invalid from Proxmox VE 9.3 on: " + reason);

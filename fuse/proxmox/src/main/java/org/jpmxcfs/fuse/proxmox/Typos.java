@@ -1,7 +1,9 @@
 package org.jpmxcfs.fuse.proxmox;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -17,6 +19,16 @@ public final class Typos {
     static boolean isNew(String word, Collection<String> known) {
         String lower = word.toLowerCase(Locale.ROOT);
         return WORD.matcher(word).matches() && known.stream().noneMatch(it -> isNear(lower, it));
+    }
+
+    /** The known name from which an unknown one is one edit away, in any case. */
+    static Optional<String> meantBy(String name, List<String> known) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return known.contains(name)
+                ? Optional.empty()
+                : known.stream()
+                        .filter(it -> isNear(lower, it.toLowerCase(Locale.ROOT)))
+                        .findFirst();
     }
 
     /** Whether a name is unknown, and one edit away from a known setting of this kind. */

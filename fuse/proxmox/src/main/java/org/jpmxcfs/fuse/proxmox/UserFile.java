@@ -1,12 +1,11 @@
 package org.jpmxcfs.fuse.proxmox;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -111,7 +110,22 @@ public final class UserFile {
             return !value(EXTRA_FIELDS).isEmpty();
         }
 
-        /** Why Proxmox ignores it wherever it stands. */
+        /** The user of a token. */
+        String owner() {
+            return id().substring(0, Math.max(0, id().lastIndexOf('!')));
+        }
+
+        /** Whether Proxmox drops this entry, or a part of it, if the other one stands below it. */
+        public boolean needs(Entry other) {
+            return switch (other.type) {
+                case USER -> type == EntryType.TOKEN && owner().equals(other.id());
+                case TOKEN -> type == EntryType.ACL && items("users").contains(other.id());
+                case ROLE -> type == EntryType.ACL && items("roles").contains(other.id());
+                case GROUP, POOL, ACL -> false;
+            };
+        }
+
+        /** Why the line is malformed. {@link UserRules} has the further rules of Proxmox. */
         private Optional<String> fault() {
             if (type == EntryType.ACL) {
                 return ACL_PATH.matcher(value("path")).matches()
@@ -173,46 +187,43 @@ public final class UserFile {
 
     /** The entries of a file, in its order. */
     public static List<Entry> read(String text) {
-        return read(text, Diagnostic.DISCARD);
+        return Stream.of(text.split("\n", -1)).flatMap(line -> entryIn(line).stream()).toList();
     }
 
+    /** The same, with the diagnostics in the order of their lines. */
     public static List<Entry> read(String text, Consumer<Diagnostic> diagnostics) {
-        List<Entry> entries = new ArrayList<>();
-        Set<String> users = new HashSet<>();
-        int number = 0;
-        for (String line : text.split("\n", -1)) {
-            number++;
-            if (line.isBlank() || line.strip().startsWith("#") || newLineIn(line).isPresent()) {
-                continue;
-            }
-            Optional<Entry> entry = split(line);
-            Optional<String> fault =
-                    entry.isPresent()
-                            ? entry.get().fault()
-                            : Optional.of("it is no user, token, group, pool, role or acl");
-            if (fault.isPresent()) {
-                diagnostics.accept(Diagnostic.ignored(number, fault.get()));
-            } else {
-                entries.add(entry.get());
-                checkPlace(entry.get(), number, users).ifPresent(diagnostics);
+        String[] lines = text.split("\n", -1);
+        Map<Integer, Entry> entries = new LinkedHashMap<>(); // by the number of the line
+        for (int number = 1; number <= lines.length; number++) {
+            Optional<Entry> entry = entryIn(lines[number - 1]);
+            if (entry.isPresent()) {
+                entries.put(number, entry.get());
             }
         }
-        return entries;
-    }
-
-    /** Checks an entry against the users above it, and adds a user to them. */
-    private static Optional<Diagnostic> checkPlace(Entry entry, int number, Set<String> users) {
-        if (entry.type == EntryType.USER && !users.add(entry.id())) {
-            return Optional.of(Diagnostic.definedTwice(number, entry.id()));
+        UserRules rules = new UserRules(entries, diagnostics);
+        for (int number = 1; number <= lines.length; number++) {
+            String line = lines[number - 1];
+            if (entries.containsKey(number)) {
+                rules.check(number, entries.get(number));
+            } else if (!line.isBlank()
+                    && !line.strip().startsWith("#")
+                    && newLineIn(line).isEmpty()) {
+                String fault =
+                        split(line)
+                                .flatMap(Entry::fault)
+                                .orElse("it is no user, token, group, pool, role or acl");
+                diagnostics.accept(Diagnostic.ignored(number, fault));
+            }
         }
-        String owner = entry.id().split("!", 2)[0];
-        return entry.type == EntryType.TOKEN && !users.contains(owner) && !owner.equals(ROOT)
-                ? Optional.of(
-                        Diagnostic.ignored(number, "no line above it defines the user " + owner))
-                : Optional.empty();
+        return List.copyOf(entries.values());
     }
 
-    /** Whether a role exists without a line in the file. */
+    /** Whether a name is one typo away from that of a built-in role. */
+    public static boolean isMisspelledRole(String name) {
+        return UserRules.roleMeantBy(name).isPresent();
+    }
+
+    /** Whether a role may exist without a line in the file, also in a later Proxmox. */
     public static boolean isBuiltInRole(String name) {
         return BUILT_IN_ROLE.matcher(name).matches();
     }

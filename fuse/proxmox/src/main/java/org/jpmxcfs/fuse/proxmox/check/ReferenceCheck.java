@@ -104,7 +104,12 @@ final class ReferenceCheck {
     private boolean isUnknown(Mention mention) {
         Named named = mention.named();
         return !known(named.target()).contains(named.name())
-                && !(named.target() == Target.ROLE && UserFile.isBuiltInRole(named.name()));
+                && !(named.target() == Target.ROLE && isBuiltInOrTypo(named.name()));
+    }
+
+    /** The reader of the file reports a typo. */
+    private static boolean isBuiltInOrTypo(String role) {
+        return UserFile.isBuiltInRole(role) || UserFile.isMisspelledRole(role);
     }
 
     private void add(String path, Mention mention) {

@@ -4,8 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -265,10 +267,34 @@ final class AccessForm implements FileForm {
     public void add(List<String> lines, List<String> model, ConfigObject object) {
         EntryType type = typeOf(object.key());
         String id = new StoredItems(lines, model).encode(object.key().name());
-        lines.add(endOf(type, lines), type.line(id));
+        int place = endOf(type, lines);
+        lines.add(place, type.line(id));
+        raise(lines, place);
     }
 
-    /** Proxmox ignores a line that names a user, group or role which is defined below it. */
+    /**
+     * Moves a definition above the first line that needs it, and then what it needs itself. Such a
+     * line may have outlasted the definition, and a file that was edited by hand has any order.
+     */
+    private static void raise(List<String> lines, int place) {
+        Optional<Entry> defined = UserFile.entryIn(lines.get(place));
+        if (defined.isEmpty()) {
+            return;
+        }
+        int first = find(lines, 0, other -> other.needs(defined.get())).orElse(place);
+        if (first < place) {
+            lines.add(first, lines.remove(place));
+            find(lines, first, defined.get()::needs).ifPresent(needed -> raise(lines, needed));
+        }
+    }
+
+    private static OptionalInt find(List<String> lines, int from, Predicate<Entry> isSought) {
+        return IntStream.range(from, lines.size())
+                .filter(i -> UserFile.entryIn(lines.get(i)).filter(isSought).isPresent())
+                .findFirst();
+    }
+
+    /** The place below the last line of this type, or of one that Proxmox writes before it. */
     private static int endOf(EntryType type, List<String> lines) {
         int place = lines.size();
         while (place > 0
@@ -286,12 +312,7 @@ final class AccessForm implements FileForm {
     }
 
     private static int placeOf(List<String> lines, ObjectKey key) {
-        return IntStream.range(0, lines.size())
-                .filter(i ->
-                        UserFile.entryIn(lines.get(i))
-                                .map(AccessForm::keyOf)
-                                .equals(Optional.of(key)))
-                .findFirst()
+        return find(lines, 0, entry -> keyOf(entry).equals(key))
                 .orElseThrow(() -> FileForm.cannotHold(key));
     }
 }

@@ -401,6 +401,26 @@ class ObjectFileTest {
                 text(read("user.cfg").with(cy)));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    USER;  al@pve;    token:al@pve!ci|user:bo@pve;               user token user
+                    ROLE;  Deploy;    acl:1:/:bo@pve:Deploy|user:bo@pve;         role acl user
+                    TOKEN; bo@pve!ci; acl:1:/:bo@pve!ci:PVEAdmin|user:bo@pve;    user token acl
+                    TOKEN; bo@pve!ci; user:bo@pve|acl:1:/:bo@pve!ci:PVEAdmin|user:cy@pve; user token acl user
+                    """)
+    void shouldDefineANameAboveTheLinesThatStillNeedIt(
+            ObjectKind kind, String name, String lines, String types) {
+        byte[] content = Names.toBytes(lines.replace('|', '\n') + "\n");
+        ObjectFile file = ObjectFile.read("user.cfg", Optional.of(content)).orElseThrow();
+
+        String edited = text(file.with(new ConfigObject(new ObjectKey(kind, name), Map.of())));
+
+        assertEquals(types, edited.replaceAll(":.*\n", " ").strip());
+    }
+
     @Test
     void shouldRefuseAValueThatWouldBeReadAsSomethingElse() {
         ObjectKey ann = new ObjectKey(ObjectKind.USER, "ann@pve");
