@@ -36,7 +36,8 @@ public final class ClusterLock {
                     "(firewall/(cluster|(?<guest>\\d+))|nodes/(?<node>[\\w-]+)/host|sdn/firewall/(?<vnet>\\w+))\\.fw");
     private static final Pattern LOCKED_FILES =
             Pattern.compile(
-                    "((ha|sdn|mapping|virtual-guest|priv(/acme)?)/)?[\\w-]+\\.(cfg|conf|cron)|sdn/([\\w-]+\\.json|\\.running-config)");
+                    "((ha|sdn|mapping|virtual-guest|priv(/acme)?)/)?[\\w-]+\\.(cfg|conf|cron)|sdn/([\\w-]+\\.json|\\.running-config)"
+                            + "|virtual-guest/used-guest-ids");
 
     /** Each node that joins adds to these, and several may join at once. */
     private static final Set<String> SSH_FILES = Set.of("priv/authorized_keys", "priv/known_hosts");

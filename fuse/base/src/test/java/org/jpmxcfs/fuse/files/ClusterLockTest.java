@@ -74,6 +74,16 @@ class ClusterLockTest {
     }
 
     @Test
+    void shouldLockTheListOfUsedGuestIds() throws IOException {
+        files.makeDirectoriesAbove(PATH);
+        List<String> paths = List.of("virtual-guest/used-guest-ids");
+
+        List<String> held = ClusterLock.holdFor(files, paths, locked -> locked.list("priv/lock"));
+
+        assertEquals(List.of("file-virtual-guest_used-guest-ids"), held);
+    }
+
+    @Test
     void shouldTakeEachLockOfSomeFilesOnceAndNoneWhereProxmoxHasNeverRun() throws IOException {
         List<String> paths = List.of("ha/rules.cfg", "notes", "firewall/7.fw", "ha/resources.cfg");
         assertEquals(

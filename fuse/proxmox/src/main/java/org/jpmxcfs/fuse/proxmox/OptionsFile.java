@@ -24,6 +24,8 @@ public enum OptionsFile {
     /** The file of the datacenter or of a node, whose lines may be indented. */
     HOST("\\s*+([\\w.-]++):", "a setting is written 'name: value'");
 
+    public static final String OF_DATACENTER = "datacenter.cfg";
+
     /** Begins the names of a container's raw settings, which may be there several times. */
     public static final String RAW_PREFIX = "lxc.";
 
@@ -81,6 +83,14 @@ public enum OptionsFile {
                 || setting.startsWith(RAW_PREFIX)
                 || (KnownSettings.find(one, setting).isEmpty()
                         && KnownSettings.find(other, setting).isEmpty());
+    }
+
+    /** The value of a setting that is in effect; the empty text if it is missing. */
+    String valueOf(String setting, Optional<byte[]> content) {
+        return read(content.map(Names::ofBytes).orElse(""), Diagnostic.DISCARD).stream()
+                .filter(it -> it.section().isEmpty() && it.field().name().equals(setting))
+                .map(it -> it.field().value())
+                .reduce("", (_, last) -> last);
     }
 
     /** The settings of a file, in its order. */

@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -30,6 +31,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /** The names in configuration files, found and changed by the table of {@link Reference}. */
 public final class References {
@@ -50,8 +52,6 @@ public final class References {
 
     private static final Map<String, List<Reference>> ROWS =
             Reference.TABLE.stream().collect(Collectors.groupingBy(Reference::file));
-
-    private static final BiPredicate<String, Section> NONE = (path, section) -> false;
 
     private References() {}
 
@@ -75,6 +75,16 @@ public final class References {
     }
 
     public record Named(Target target, String name) {}
+
+    /** What becomes of a section of a file; empty if it is removed. */
+    @FunctionalInterface
+    private interface SectionEdit {
+        Optional<Section> of(String path, Section section);
+    }
+
+    private static SectionEdit editBy(Change change) {
+        return (path, section) -> change(path, section, change);
+    }
 
     private static List<Reference> in(String path) {
         return ROWS.getOrDefault(
@@ -100,21 +110,17 @@ public final class References {
     /** Changes the names in a file, which must be readable whole. All else keeps its form. */
     static byte[] change(String path, Optional<byte[]> content, Change change)
             throws UserException {
-        return change(path, content, change, NONE);
+        return change(path, content, change, editBy(change));
     }
 
     private static byte[] change(
-            String path,
-            Optional<byte[]> content,
-            Change change,
-            BiPredicate<String, Section> isKept)
+            String path, Optional<byte[]> content, Change change, SectionEdit edit)
             throws UserException {
         if (JsonReferences.PATHS.contains(path)) {
             return JsonReferences.change(path, content.orElse(new byte[0]), change);
         }
         SectionFile file = read(path, content);
-        file.change(section ->
-                isKept.test(path, section) ? Optional.of(section) : change(path, section, change));
+        file.change(section -> edit.of(path, section));
         return file.toBytes();
     }
 
@@ -332,7 +338,8 @@ public final class References {
     /** A node gets another name. */
     public static List<FileEdit> renamed(SharedFiles tree, String from, String to)
             throws IOException {
-        return edits(tree, Change.renamed(Target.NODE, Map.of(from, to)), NONE);
+        Change change = Change.renamed(Target.NODE, Map.of(from, to));
+        return editsOfSections(tree, change, editBy(change));
     }
 
     /**
@@ -366,8 +373,15 @@ public final class References {
             }
         } while (gone.size() > count);
         // HA acts by itself on guests that it finds, so it forgets them first.
-        List<FileEdit> edits = edits(tree, change, NONE);
+        Set<String> left = nodesWithout(tree, nodes);
+        SectionEdit edit =
+                (path, section) ->
+                        change(path, section, change)
+                                .filter(next -> !NodeAffinity.avoidsAll(next, left));
+        List<FileEdit> edits = editsOfSections(tree, change, edit);
         edits.addAll(keptMatchers(tree, gone));
+        UsedGuestIds.recording(tree, guests.stream().map(GuestPath::id).toList())
+                .ifPresent(edits::add);
         // Before the guests' configurations, by which a second run would find them.
         for (GuestPath guest : guests) {
             if (tree.kind(guest.firewall()) == Kind.FILE) {
@@ -390,6 +404,20 @@ public final class References {
             }
         }
         return edits;
+    }
+
+    /** The nodes that remain: the members, or without a cluster those that have a directory. */
+    private static Set<String> nodesWithout(SharedFiles tree, Collection<String> gone)
+            throws IOException {
+        Set<String> nodes = new HashSet<>();
+        tree.readIfFile(CorosyncConf.PATH)
+                .flatMap(content -> Conf.of(content).parsed())
+                .ifPresent(conf -> conf.nodes().forEach(it -> nodes.add(Names.ofText(it.name()))));
+        if (nodes.isEmpty()) {
+            nodes.addAll(tree.list("nodes"));
+        }
+        gone.forEach(nodes::remove);
+        return nodes;
     }
 
     /** The addresses of nodes: in {@code known_hosts} they have the same key. */
@@ -440,14 +468,25 @@ public final class References {
     public static List<FileEdit> edits(
             SharedFiles tree, Change change, BiPredicate<String, Section> isKept)
             throws IOException {
+        return editsOfSections(
+                tree,
+                change,
+                (path, section) ->
+                        isKept.test(path, section)
+                                ? Optional.of(section)
+                                : change(path, section, change));
+    }
+
+    private static List<FileEdit> editsOfSections(
+            SharedFiles tree, Change change, SectionEdit ofSection) throws IOException {
         List<FileEdit> edits = new ArrayList<>();
         for (String path : files()) {
             List<String> removed = new ArrayList<>();
             List<String> lines = new ArrayList<>();
             Set<String> changes = new TreeSet<>();
             for (Section section : read(path, tree.read(path)).sections()) {
-                Optional<Section> next = change(path, section, change);
-                if (!isKept.test(path, section) && !next.equals(Optional.of(section))) {
+                Optional<Section> next = ofSection.of(path, section);
+                if (!next.equals(Optional.of(section))) {
                     if (next.isEmpty()) {
                         removed.add(section.id());
                     }
@@ -468,7 +507,7 @@ public final class References {
                                     ? String.join(", ", changes)
                                     : "without " + String.join(", ", removed)));
             FileEdit edit =
-                    new FileEdit(path, lines, present -> change(path, present, change, isKept));
+                    new FileEdit(path, lines, present -> change(path, present, change, ofSection));
             if (edit.isNeeded(tree)) {
                 edits.add(edit);
             }

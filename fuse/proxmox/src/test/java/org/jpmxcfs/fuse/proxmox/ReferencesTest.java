@@ -141,6 +141,47 @@ class ReferencesTest {
         assertTrue(shown.contains("nodes/b: removed, with the guests 101"), shown::toString);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    keyboard: de;               ;
+                    next-id: lower=100,unique=0;;
+                    next-id: lower=100,unique=1;; 101|140|
+                    keyboard: de;       100-104|; 100-104|140|
+                    keyboard: de;    140|102|100; 140|102|100|101|
+                    keyboard: de;   100-200|120|;
+                    """)
+    void shouldRecordTheIdsOfRemovedGuestsIfTheClusterKeepsThem(
+            String options, String list, String expected) throws IOException {
+        files.replace("datacenter.cfg", Names.toBytes(options + "\n"));
+        Map<String, String> more = new TreeMap<>();
+        more.put("nodes/b/lxc/101.conf", "memory: 512|");
+        more.put("nodes/b/qemu-server/140.conf", "memory: 512|");
+        Optional.ofNullable(list).ifPresent(text -> more.put(UsedGuestIds.PATH, text));
+        for (Map.Entry<String, String> file : more.entrySet()) {
+            files.makeDirectoriesAbove(file.getKey());
+            files.replace(file.getKey(), Names.toBytes(file.getValue().replace('|', '\n')));
+        }
+
+        String after = after(References.without(files, List.of("b"))).get(UsedGuestIds.PATH);
+
+        assertEquals(expected, after == null ? null : after.replace('\n', '|'));
+    }
+
+    @Test
+    void shouldRemoveANegativeRuleThatWouldAvoidAllRemainingNodes() throws IOException {
+        String valid = "node-affinity: one\n\taffinity negative\n\tnodes a\n\n";
+        String invalid = "node-affinity: two\n\taffinity negative\n\tnodes a,c\n";
+        Files.writeString(tree.resolve("ha/rules.cfg"), valid + invalid);
+        for (String node : List.of("a", "b", "c")) {
+            Files.createDirectories(tree.resolve("nodes/" + node));
+        }
+
+        assertEquals(valid, after(References.without(files, List.of("b"))).get("ha/rules.cfg"));
+    }
+
     @Test
     void shouldForgetANodeAndItsGuests() throws IOException {
         // when

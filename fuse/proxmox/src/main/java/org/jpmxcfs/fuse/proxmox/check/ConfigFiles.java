@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.FirewallLevel;
 import org.jpmxcfs.fuse.proxmox.JsonReferences;
+import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.UserFile;
@@ -36,7 +37,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 final class ConfigFiles {
     static final String STORAGES = "storage.cfg";
 
-    private static final String DATACENTER = "datacenter.cfg";
+    private static final String DATACENTER = OptionsFile.OF_DATACENTER;
 
     /** The files with names to check. Secret ones name machines outside the cluster, too. */
     static final List<String> WITH_REFERENCES =

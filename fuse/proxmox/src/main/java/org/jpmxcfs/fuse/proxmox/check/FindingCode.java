@@ -30,6 +30,7 @@ public enum FindingCode {
     MEMBER_WITHOUT_DIRECTORY("member-without-directory", Weight.HINT),
     PERMISSION_WITHOUT_GUEST("permission-without-guest", Weight.HINT),
     OUTDATED_FIREWALL_LINE("outdated-firewall-line", Weight.HINT),
+    TOKEN_VIOLATES_POLICY("token-violates-policy", Weight.HINT),
     NO_BACKUP("no-backup", Weight.HINT),
     NOT_CHECKED("not-checked", Weight.HINT);
 

@@ -53,8 +53,8 @@ final class GuestCheck {
             }
             boolean isVm = guest.path().type() == GuestType.QEMU;
             if (!storage.isFor(isVm ? "vm-vol" : "ct-vol") && hasDiskOn(guest, id)) {
-                String content = isVm ? "images" : "rootdir";
-                String reason = "whose content lacks %s, so it cannot start".formatted(content);
+                String types = isVm ? "images nor vm-vol" : "rootdir nor ct-vol";
+                String reason = "whose content has neither %s, so it cannot start".formatted(types);
                 add(guest, FindingCode.STORAGE_WITHOUT_DISKS, id, reason);
             }
         }

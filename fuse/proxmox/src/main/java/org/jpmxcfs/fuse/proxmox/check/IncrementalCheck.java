@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.check;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,7 @@ public final class IncrementalCheck {
                                     GuestCheck.of(files, context),
                                     HaCheck.of(files, context),
                                     ClusterCheck.of(files, context, node),
+                                    TokenCheck.of(files, Instant.now()),
                                     BackupCheck.of(files, context))
                             .flatMap(List::stream)
                             .toList();

@@ -14,17 +14,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.NodeAffinity;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.Subnet;
 import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /** Finds settings that Proxmox's API never writes together, although each is valid by itself. */
 final class SettingsCheck {
     private static final String JOBS = "jobs.cfg";
-    private static final String RULES = "ha/rules.cfg";
+    private static final String RULES = NodeAffinity.PATH;
     private static final String RESOURCES = "ha/resources.cfg";
     private static final String ZONES = "sdn/zones.cfg";
     private static final String VNETS = "sdn/vnets.cfg";
@@ -59,6 +62,7 @@ final class SettingsCheck {
         Stream.of(RULES, "ha/groups.cfg", "mapping/usb.cfg", "mapping/directory.cfg")
                 .forEach(check::checkNodes);
         check.checkAffinities();
+        check.checkAvoidedNodes();
         check.checkResources();
         check.checkTargets();
         check.checkTags();
@@ -166,6 +170,25 @@ final class SettingsCheck {
                             together.id() + " and " + apart.id(),
                             "keep the same guests together and apart, so HA ignores both");
                 }
+            }
+        }
+    }
+
+    private void checkAvoidedNodes() {
+        Set<String> members = files.members();
+        Set<String> nodes = members.isEmpty() ? files.nodeDirectories() : members;
+        Predicate<String> sources = ConfigFiles.oneOf(RULES, CorosyncConf.PATH);
+        for (Section rule : files.sections(RULES)) {
+            if (NodeAffinity.avoidsAll(rule, nodes)) {
+                add(
+                        FindingCode.CONFLICTING_SETTINGS,
+                        RULES,
+                        rule.id(),
+                        "avoids all nodes, so HA ignores it",
+                        sources.or(path -> members.isEmpty() && path.startsWith(GuestPath.NODES)));
+            }
+            if (NodeAffinity.ranksAvoided(rule)) {
+                addConflict(RULES, rule.id(), "is negative and has priorities, so HA ignores it");
             }
         }
     }

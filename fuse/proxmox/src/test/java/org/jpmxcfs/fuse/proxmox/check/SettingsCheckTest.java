@@ -37,8 +37,10 @@ class SettingsCheckTest {
                     jobs.cfg; vzdump: j|>all 1|>vmid 100|; j: has both all and vmid, so Proxmox does not run it: remove one
                     jobs.cfg; vzdump: j|>exclude 101|>vmid 100|; j: has both exclude and vmid, so Proxmox does not run it: remove one
                     user.cfg; pool:p::100::|pool:q::100,101::|; p and q: guest 100 is in several pools
+                    user.cfg; acl:1:/:root@pam:NoAcces:|; line 1: Proxmox ignores the role NoAcces: did you mean NoAccess?
                     domains.cfg; pam: pam|>default 1||pve: pve|>default|; pam and pve: several realms are the default
                     ha/rules.cfg; node-affinity: r|>nodes a:1,a:9|; r: has node a twice
+                    ha/rules.cfg; node-affinity: r|>affinity negative|>nodes a|; r: avoids all nodes, so HA ignores it
                     ha/rules.cfg; node-affinity: r|>resources vm:100||node-affinity: s|>resources vm:100|; r and s: vm:100 is in several node affinity rules
                     ha/rules.cfg; resource-affinity: r|>affinity positive|>resources vm:100,vm:101||resource-affinity: s|>affinity negative|>resources vm:101,vm:100|; r and s: keep the same guests together and apart, so HA ignores both
                     mapping/usb.cfg; key|>map node=a,id=1:1|>map node=a,id=1:2|; key: has node a twice
@@ -63,8 +65,10 @@ class SettingsCheckTest {
             textBlock =
                     """
                     jobs.cfg; vzdump: j|>all 0|>vmid 100||vzdump: k|>all 1|>exclude 100|
+                    user.cfg; role:Old:VM.Monitor:|role:Later:VM.Hibernate,Tape.Audit:|acl:1:/:root@pam:PVETapeAdmin:|
                     domains.cfg; pam: pam|>default 0||pve: pve|>default 1|
                     ha/rules.cfg; node-affinity: r|>resources vm:100||node-affinity: s|>disable 1|>resources vm:100|
+                    ha/rules.cfg; node-affinity: r|>affinity negative|>disable 1|>nodes a|
                     mapping/pci.cfg; gpu|>map node=a,id=1:1|>map node=a,id=1:2|
                     sdn/vnets.cfg; vnet: v|>zone z|>tag 5||vnet: w|>zone y|>tag 5|
                     sdn/subnets.cfg; subnet: z-10.1.0.0-24||subnet: y-10.2.0.0-24|
@@ -82,7 +86,7 @@ class SettingsCheckTest {
             delimiter = ';',
             textBlock =
                     """
-                    storage.cfg; nfs: nas|>content iso,rootdir||nfs: cd|; nodes/a/qemu-server/100.conf: uses storage nas, whose content lacks images, so it cannot start
+                    storage.cfg; nfs: nas|>content iso,rootdir||nfs: cd|; nodes/a/qemu-server/100.conf: uses storage nas, whose content has neither images nor vm-vol, so it cannot start
                     ha/resources.cfg; vm: 101|; ha/rules.cfg, r: names guest 100, which is no resource of HA
                     """)
     void shouldFindWhatAnotherFileStillNeeds(String path, String content, String finding) {
@@ -94,6 +98,30 @@ class SettingsCheckTest {
                                 content,
                                 "ha/rules.cfg",
                                 "node-affinity: r|>resources vm:100|")));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    b;
+                    b,a; avoids all nodes, so HA ignores it
+                    b:2; is negative and has priorities, so HA ignores it
+                    """)
+    void shouldCompareANegativeRuleWithTheMembers(String nodes, String finding) {
+        Map<String, String> cluster =
+                Map.of(
+                        "corosync.conf",
+                        "nodelist {|node {|name: a|nodeid: 1|}|node {|name: b|nodeid: 2|}|}|",
+                        "nodes/b/config",
+                        "",
+                        "ha/rules.cfg",
+                        "node-affinity: r|>affinity negative|>nodes " + nodes + "|");
+
+        assertEquals(
+                finding == null ? List.of() : List.of("ha/rules.cfg, r: " + finding),
+                findings(cluster));
     }
 
     @ParameterizedTest(name = "{1}")

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.undo.plan;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -20,6 +21,10 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
+import org.jpmxcfs.fuse.proxmox.OptionsFile;
+import org.jpmxcfs.fuse.proxmox.TokenPolicy;
+import org.jpmxcfs.fuse.proxmox.UsedGuestIds;
+import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.CredentialFile;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -93,6 +98,8 @@ final class ActionPlanner {
 
     private RestorationPlan result() throws IOException {
         dropCopiedUids();
+        keepUsedIds();
+        noteForbiddenTokens();
         for (Action action : all()) {
             ClusterPort.obstacle(target, action.path(), action.present(), action.wanted())
                     .ifPresent(notes::add);
@@ -229,6 +236,47 @@ final class ActionPlanner {
                 it.kind() == Kind.REPLACE
                         && it.refusal().isEmpty()
                         && Versions.isSame(it.present(), it.wanted()));
+    }
+
+    /** The list of used ids only grows, also if it is named. */
+    private void keepUsedIds() {
+        for (Action action : all()) {
+            if (!action.path().equals(UsedGuestIds.PATH)
+                    || RestorationPlan.obstacle(action).isPresent()) {
+                continue;
+            }
+            byte[] none = new byte[0];
+            byte[] list =
+                    UsedGuestIds.union(action.present().orElse(none), action.wanted().orElse(none));
+            if (Versions.isSame(action.present(), Optional.of(list))) {
+                drop(action);
+                keep(action.path(), "an id that was used stays on this list; edit it to free one");
+            } else if (action.wanted().isPresent()) {
+                byte[] whole = UsedGuestIds.with(list, RestorationPlan.removedGuests(all()));
+                actions.set(actions.indexOf(action), action.withContent(whole));
+            }
+        }
+    }
+
+    /** Proxmox applies its policy only to requests, and tokens are written directly. */
+    private void noteForbiddenTokens() throws IOException {
+        Optional<Action> users = feasible(UserFile.PATH);
+        if (users.isPresent()) {
+            Optional<Action> options = feasible(OptionsFile.OF_DATACENTER);
+            TokenPolicy tokens =
+                    TokenPolicy.in(
+                            options.isPresent()
+                                    ? options.get().wanted()
+                                    : now.readIfFile(OptionsFile.OF_DATACENTER));
+            notes.addAll(
+                    tokens.violatedBy(users.get().present(), users.get().wanted(), Instant.now()));
+        }
+    }
+
+    private Optional<Action> feasible(String path) {
+        return all().stream()
+                .filter(it -> it.path().equals(path) && RestorationPlan.obstacle(it).isEmpty())
+                .findFirst();
     }
 
     private static Optional<String> uid(Optional<byte[]> content) {

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -26,8 +27,10 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.Subnet;
+import org.jpmxcfs.fuse.proxmox.UsedGuestIds;
 import org.jpmxcfs.fuse.proxmox.check.ChangeCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
@@ -390,10 +393,40 @@ public final class RestorationPlan {
         }
         PlanWriter writer = new PlanWriter(target, earlier, announced);
         try {
+            recordUsedIds(together);
             remarks.addAll(writer.write(StepOrder.of(together, direct, target), done));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(new Failure(reason(e), writer.rejection()));
+        }
+    }
+
+    /** The ids of the guests that some actions remove. */
+    static List<Long> removedGuests(List<Action> actions) {
+        return actions.stream()
+                .filter(it -> it.kind == Kind.DELETE && it.refusal.isEmpty())
+                .map(it -> GuestPath.parse(it.path))
+                .filter(Objects::nonNull)
+                .map(GuestPath::id)
+                .toList();
+    }
+
+    /**
+     * This is no action, because it is never rolled back, and a new guest in the meantime is no
+     * conflict. As in Proxmox, a failure stops the removal only if the cluster relies on the list.
+     */
+    private void recordUsedIds(List<Action> together) throws IOException {
+        Optional<FileEdit> edit = UsedGuestIds.recording(target.files(), removedGuests(together));
+        if (edit.isEmpty() || actions.stream().anyMatch(it -> it.path.equals(UsedGuestIds.PATH))) {
+            return; // a planned list has these ids
+        }
+        try {
+            edit.get().carryOut(target.files(), true);
+        } catch (IOException failure) {
+            if (UsedGuestIds.areAvoided(target.files())) {
+                throw failure;
+            }
+            remarks.add("the id of a removed guest is not recorded as used: " + reason(failure));
         }
     }
 
