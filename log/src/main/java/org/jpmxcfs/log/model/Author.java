@@ -14,6 +14,9 @@ public record Author(
     /** Stands for a user where there is none; the kernel's own mark for it. */
     public static final int NO_LOGIN = -1;
 
+    /** The beginning of the name of a worker of Proxmox's API. */
+    public static final String API_WORKER = "pvedaemon";
+
     /** Unknown: from an older journal, another kind of node, or a process that cannot be seen. */
     public static final Author UNKNOWN = new Author(NO_LOGIN, NO_LOGIN, 0, "");
 
@@ -46,7 +49,7 @@ public record Author(
 
     /** Whether it is a worker of Proxmox's API, which runs as root and serves all users in turn. */
     public boolean isApiWorker() {
-        return program.startsWith("pvedaemon");
+        return program.startsWith(API_WORKER);
     }
 
     /** Whether it is a worker of Proxmox's API whose user is not known, at least not yet. */

@@ -34,10 +34,13 @@ public final class Processes implements Authors, AutoCloseable {
     private static final Path PROCESSES = Path.of("/proc");
     private static final int KNOWN_MAX = 256;
 
-    /** How far above a process its task is searched: the task, a shell, and the program. */
+    /**
+     * How far above a process its task or worker is searched: the task, a shell, and the program.
+     */
     private static final int TASK_DEPTH_MAX = 4;
 
     private static final int PARENT_FIELD = 1; // in /proc/PID/stat, counted from behind the name
+    private static final int SESSION_FIELD = 3;
     private static final int START_FIELD = 19;
 
     private final ConcurrentMap<Integer, KnownProcess> known = new ConcurrentHashMap<>();
@@ -235,28 +238,47 @@ public final class Processes implements Authors, AutoCloseable {
         return new KnownProcess(uid, pid, !isOfKernel && !isInContainer);
     }
 
-    /** The task of Proxmox's API that a service's process is, or that has started it. */
-    private static Optional<WorkerTask> task(int process) throws IOException {
-        int pid = process;
+    /**
+     * A process as the author of changes for Proxmox's API. If it is a task, or a task has started
+     * it, it works for the task's user. If a worker waits for it, it counts as that worker, whose
+     * user the access log names.
+     */
+    private static Author forApi(Author process) throws IOException {
+        int pid = process.pid();
+        String session = "";
+        boolean isBelowTask = false;
         for (int depth = 0; depth < TASK_DEPTH_MAX && pid > 1; depth++) {
             Path directory = PROCESSES.resolve(Integer.toString(pid));
             String stat = Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
             int nameEnd = stat.lastIndexOf(')');
+            String name = stat.substring(stat.indexOf('(') + 1, nameEnd);
             String[] fields = stat.substring(nameEnd + 2).split(" ", START_FIELD + 2);
-            if (stat.startsWith(WorkerTask.TITLE, stat.indexOf('(') + 1)) {
+            int parent = Integer.parseInt(fields[PARENT_FIELD]);
+            session = depth == 0 ? fields[SESSION_FIELD] : session;
+            if (name.startsWith(WorkerTask.TITLE)) {
                 Optional<WorkerTask> task =
                         WorkerTask.of(
                                 ProcessArguments.of(pid).get(0),
                                 pid,
-                                Long.parseLong(fields[START_FIELD]),
-                                Integer.parseInt(fields[PARENT_FIELD]));
+                                Long.parseLong(fields[START_FIELD]));
                 if (task.isPresent()) {
-                    return task;
-                } // otherwise a copy of the task, which has its title
+                    Author starter = renamed(process, process.pid(), Names.ofText(nameOf(parent)));
+                    return (starter.isHa() ? starter : process)
+                            .workingFor(task.get().user, task.get().request);
+                }
+                isBelowTask = true; // a copy of the task, which has its title
+            } else if (name.startsWith(Author.API_WORKER)) {
+                // A task has a session of its own, and outlives its request.
+                boolean isOfRequest = !isBelowTask && session.equals(fields[SESSION_FIELD]);
+                return isOfRequest ? renamed(process, pid, name) : process;
             }
-            pid = Integer.parseInt(fields[PARENT_FIELD]);
+            pid = parent;
         }
-        return Optional.empty();
+        return process;
+    }
+
+    private static Author renamed(Author process, int pid, String program) {
+        return new Author(process.uid(), process.loginUid(), pid, program);
     }
 
     private static String field(String status, String name) {
@@ -302,14 +324,7 @@ public final class Processes implements Authors, AutoCloseable {
             Author author = new Author(uid, loginUid, pid, Names.ofBytes(program));
             boolean canBeTask =
                     loginUid == Author.NO_LOGIN || author.program().startsWith(WorkerTask.TITLE);
-            Optional<WorkerTask> task = canBeTask ? task(pid) : Optional.empty();
-            if (task.isEmpty()) {
-                return author;
-            }
-            Author starter =
-                    new Author(uid, loginUid, pid, Names.ofText(nameOf(task.get().parent)));
-            return (starter.isHa() ? starter : author)
-                    .workingFor(task.get().user, task.get().request);
+            return canBeTask ? forApi(author) : author;
         }
 
         /** Whether its id still belongs to this process, and it runs the same program. */
@@ -343,9 +358,8 @@ public final class Processes implements Authors, AutoCloseable {
      *
      * @param user user or token of the API, such as {@code alice@pve}
      * @param request type and id of the task, such as {@code qmstart 100}
-     * @param parent the process that has started it
      */
-    private record WorkerTask(String user, String request, int parent) {
+    private record WorkerTask(String user, String request) {
         /** The beginning of the title, as much as the kernel keeps of it as the program's name. */
         static final String TITLE = "task UPID:";
 
@@ -356,12 +370,12 @@ public final class Processes implements Authors, AutoCloseable {
          * @param pid the process
          * @param startTicks when it started, as the kernel counts
          */
-        static Optional<WorkerTask> of(String title, int pid, long startTicks, int parent) {
+        static Optional<WorkerTask> of(String title, int pid, long startTicks) {
             String text = title.strip();
             return Upid.atStartOf(text.substring(text.indexOf(' ') + 1))
                     .filter(upid -> text.equals("task " + upid.text()))
                     .filter(upid -> upid.pid() == pid && upid.startTicks() == startTicks)
-                    .map(upid -> new WorkerTask(upid.user(), upid.request(), parent));
+                    .map(upid -> new WorkerTask(upid.user(), upid.request()));
         }
     }
 }

@@ -18,6 +18,8 @@ import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real processes of this machine, which wait for a line before they go on. */
 class ProcessesTest {
@@ -149,6 +151,34 @@ class ProcessesTest {
             // then
             assertEquals("pve-ha-lrm", task.program());
             assertEquals("qmstart 100", task.apiRequest());
+            input.append('\n');
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', pvedaemon worke",
+        "'POSIX::setsid();', ha-manager",
+        "'$0 = q(task UPID:lost); if (fork) { wait; exit }', ha-manager"
+    })
+    void shouldCountAChildAsItsWorkerUnlessATaskIsInBetween(String inBetween, String program)
+            throws Exception {
+        // given
+        String worker =
+                "$0 = 'pvedaemon worker'; if (fork) { wait; exit } %s"
+                        + " $0 = 'ha-manager'; $| = 1; print \"$$\\n\"; <STDIN>;";
+        Process perl =
+                new ProcessBuilder("perl", "-MPOSIX", "-e", worker.formatted(inBetween)).start();
+        try (Writer input = perl.outputWriter()) {
+            int pid = Integer.parseInt(perl.inputReader().readLine());
+
+            // when
+            Author child = processes.of(UID, pid, () -> null);
+
+            // then: a process of a login belongs to no service
+            boolean isOfService = loginUid(pid) == Author.NO_LOGIN;
+            assertEquals(isOfService ? program : "ha-manager", child.program());
+            assertEquals(child.isApiWorker() ? pid(perl) : pid, child.pid());
             input.append('\n');
         }
     }
