@@ -11,6 +11,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Bookkeeping;
 import org.jpmxcfs.materializer.views.LogLine;
@@ -26,7 +27,8 @@ import org.jpmxcfs.materializer.views.LogLine;
  *
  * <p>Locks and the status of HA services are <em>ephemeral</em>: their last half minute is of no
  * use after a crash, so they may wait longer than other rewrites. Neither they nor the lines of the
- * cluster log, except for gaps, count as <em>lasting</em> changes.
+ * cluster log, except for gaps, count as <em>lasting</em> changes. A request to {@linkplain HaQueue
+ * HA} does.
  */
 public final class HotFiles implements SyncRule {
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -99,12 +101,13 @@ public final class HotFiles implements SyncRule {
         boolean isRewrite = before != null && before.isRewriteAt(now);
         boolean isEphemeral =
                 before == null ? BackgroundPaths.isEphemeral(target) : before.isEphemeral;
-        if (!isRewrite) {
+        boolean isRequest = HaQueue.isFilledAt(path, tree);
+        if (!isRewrite || isRequest) {
             urgentIndex = appliedIndex;
         } else if (!isEphemeral) {
             rewriteIndex = appliedIndex;
         }
-        if (!isEphemeral) {
+        if (!isEphemeral || isRequest) {
             lastingAt(appliedIndex);
         }
         // A slow write of a temporary file must not make its rename a rewrite.

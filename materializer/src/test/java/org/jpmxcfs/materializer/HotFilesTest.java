@@ -171,6 +171,18 @@ class HotFilesTest {
     }
 
     @Test
+    void shouldCountARequestToHaAsLastingButNotTheEmptyingOfItsQueue() {
+        run("0 ha/crm_commands ?");
+        long before = lastIndex();
+
+        bench.apply(new Mutation.Truncate(Location.of("ha/crm_commands"), 0));
+        assertFalse(bench.materializer.hasLastingChangeAfter(before));
+
+        bench.apply(new Mutation.Write(Location.of("ha/crm_commands"), 0, new byte[] {'x'}));
+        assertTrue(bench.materializer.hasLastingChangeAfter(before));
+    }
+
+    @Test
     void shouldCountAGapOfTheLogAsLasting() {
         run("0 a ?");
         long before = lastIndex();

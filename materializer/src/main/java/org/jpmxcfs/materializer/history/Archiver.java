@@ -21,7 +21,8 @@ import org.jpmxcfs.materializer.views.LogLine;
 /**
  * Selects the entries of a journal that an archive keeps, and appends them to it as {@linkplain
  * ArchivedEntries records}. It omits refused and repeated requests, Raft's own entries, routine log
- * lines, and entries that change only {@linkplain Skip ephemeral nodes}.
+ * lines, and entries that change only {@linkplain Skip ephemeral nodes}, except for requests to
+ * {@linkplain HaQueue HA}.
  *
  * <p>Wherever entries are omitted, it writes a {@link Skip} before the next kept entry. A replay of
  * the archive thus gives each kept entry the same inodes and versions as a replay of the journal.
@@ -109,12 +110,15 @@ public final class Archiver {
         Tree tree = replayer.tree();
         Mutation mutation = entry.mutation();
         List<String> paths = Replayer.pathsOf(entry, tree);
-        if (isOmitted(mutation, paths, tree)) {
+        boolean isRequest = HaQueue.isFilledBy(mutation, paths, tree);
+        if (!isRequest && isOmitted(mutation, paths, tree)) {
             replayer.apply(entry);
             return;
         }
         Skip skip = null;
-        if (mutation instanceof Transfer.Begun
+        if (isRequest) {
+            skip = Skip.thinWith(paths, lastIndex, tree);
+        } else if (mutation instanceof Transfer.Begun
                 || paths.stream().anyMatch(BackgroundPaths::isEphemeral)) {
             skip = Skip.exact(lastIndex, tree);
         } else if (entry.index() > lastIndex + 1) {

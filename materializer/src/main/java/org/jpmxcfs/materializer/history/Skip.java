@@ -63,10 +63,27 @@ record Skip(long afterIndex, Attributes root, List<Lock> locks, List<Transfer> p
                 : new Skip(afterIndex, tree.root(), locks, List.of());
     }
 
+    /** A thin skip that also restores the ephemeral files among some paths. */
+    static Skip thinWith(List<String> paths, long afterIndex, Tree tree) {
+        Skip thin = thin(afterIndex, tree);
+        if (!thin.parts.isEmpty()) {
+            return thin; // it is exact
+        }
+        List<Attributes> named =
+                ephemeralNodes(tree).stream()
+                        .filter(node -> paths.contains(tree.pathOf(node.inode())))
+                        .toList();
+        return new Skip(afterIndex, thin.root, thin.locks, rowsOf(named, tree));
+    }
+
     /** The skip that leads to exactly the present state of a tree. */
     static Skip exact(long afterIndex, Tree tree) {
+        return new Skip(afterIndex, tree.root(), List.of(), rowsOf(ephemeralNodes(tree), tree));
+    }
+
+    private static List<Transfer> rowsOf(List<Attributes> nodes, Tree tree) {
         List<Transfer> rows = new ArrayList<>();
-        for (Attributes node : ephemeralNodes(tree)) {
+        for (Attributes node : nodes) {
             byte[] content =
                     node.isDirectory() ? NO_CONTENT : tree.contentOnce(node.inode()).toBytes();
             rows.add(
@@ -80,7 +97,7 @@ record Skip(long afterIndex, Attributes root, List<Lock> locks, List<Transfer> p
                             node.name(),
                             content));
         }
-        return new Skip(afterIndex, tree.root(), List.of(), rows);
+        return rows;
     }
 
     /** The ephemeral nodes of a tree, parents first. */

@@ -21,14 +21,15 @@ import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /**
  * The recent steps of this node with their authors, and those of other nodes that lack one. What
- * services write is left out, so an idle cluster has no steps. Any thread may use this; it does no
- * I/O, and {@link AuthorExchange} moves its reports.
+ * services write is left out, except for requests to HA, so an idle cluster has no steps. Any
+ * thread may use this; it does no I/O, and {@link AuthorExchange} moves its reports.
  */
 public final class ClaimLedger {
     /** The user of an API request is named within this time, or never. */
@@ -117,6 +118,9 @@ public final class ClaimLedger {
     /** The end of a temporary file needs no claim: that of the target identifies the rename. */
     private static List<String> claimedPaths(Entry entry, Tree tree) {
         List<String> paths = new ArrayList<>(Replayer.pathsOf(entry, tree));
+        if (HaQueue.isFilledBy(entry.mutation(), paths, tree)) {
+            return List.of(HaQueue.PATH);
+        }
         if (paths.size() == 2 && AtomicWrites.isTemporary(paths.getFirst())) {
             paths.removeFirst();
         }

@@ -221,10 +221,23 @@ class ClaimLedgerTest {
 
         one.change(WORKER, new Mutation.MakeDirectory(Location.of("priv/lock/domain-ha")));
         one.save(WORKER, "ha/manager_status", "{}");
-        one.save(WORKER, "ha/crm_commands", "\n");
+        one.save(WORKER, "ha/crm_commands", "");
 
         assertFalse(one.ledger.hasNews());
         assertEquals(List.of(), wakeUps);
+    }
+
+    @Test
+    void shouldReportWhoHasMadeARequestToHa() throws Exception {
+        one.change(WORKER, new Mutation.MakeDirectory(Location.of("ha")));
+        two.read(one);
+
+        one.save(ALICE, "ha/crm_commands", "arm-ha\n");
+        long request = two.stored.lastIndex();
+        one.save(WORKER, "ha/crm_commands", "");
+
+        assertEquals(
+                List.of(new LateAuthor(request, request, 1, ALICE, Source.REPORT)), two.read(one));
     }
 
     @Test
