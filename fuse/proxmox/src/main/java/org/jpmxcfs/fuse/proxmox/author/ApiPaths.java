@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.SecretFile;
 
 /**
  * The paths of Proxmox's API whose requests change a file themselves, and not by a task. A path too
@@ -19,6 +20,11 @@ final class ApiPaths {
 
     /** Runs any requests below its node, which the log does not show. */
     private static final String BATCH = "/nodes/[^/]+/execute";
+
+    /** An edit of second factors verifies a password, and so may renew its hash. */
+    private static final Predicate<AccessLog.Request> MAY_SAVE_PASSWORDS =
+            new Subject("/access/(?:password|tfa)|(?:POST|DELETE) /access/users(?!/[^/]+/token)")
+                    .requestTest();
 
     private static final List<Rule> RULES =
             List.of(
@@ -48,6 +54,9 @@ final class ApiPaths {
                             "ha/(?:resources|groups|rules)\\.cfg",
                             "/cluster/ha/(?:resources|groups|rules)|/nodes/[^/]+/(?:qemu|lxc)/[0-9]+/status"),
                     rule(
+                            "ha/crm_commands",
+                            "/nodes/[^/]+/maintenance|/cluster/ha/(?:status|resources/[^/]+/[^/]+)"),
+                    rule(
                             "sdn/(?:pve-ipam-state|mac-cache)\\.json",
                             "/cluster/sdn|/nodes/[^/]+/(?:qemu|lxc)/[0-9]+/config"),
                     rule("sdn/.+", "/cluster/sdn"),
@@ -69,6 +78,7 @@ final class ApiPaths {
                     "/access/(acl|password|(users|groups|roles|domains)(/[^/]+)?)|/pools(/.+)?"
                             + "|/cluster/(options|(backup|firewall|replication|ha/groups|ha/rules)(/.+)?)"
                             + "|/cluster/(mapping|metrics|notifications/endpoints|sdn/zones|sdn/vnets)(/.+)?"
+                            + "|/cluster/ha/status/(dis)?arm-ha|/nodes/[^/]+/maintenance"
                             + "|/cluster/ha/resources(/[^/]+)?|/nodes/[^/]+/((qemu|lxc)/[0-9]+/)?firewall/.+");
 
     /** Of a guest's configuration only PUT does; POST returns the id of a task. */
@@ -99,6 +109,14 @@ final class ApiPaths {
 
     private static Rule rule(String file, String requests) {
         return new Rule(Pattern.compile("^(?:" + file + ")$"), requests);
+    }
+
+    /**
+     * Whether a request of a file's subject can have saved that file. The passwords share their
+     * subject with {@code user.cfg}, whose saves explain the requests that set no password.
+     */
+    static boolean maySave(AccessLog.Request request, String file) {
+        return !file.equals(SecretFile.PASSWORDS.path()) || MAY_SAVE_PASSWORDS.test(request);
     }
 
     static boolean returnsNothing(String method, String path) {

@@ -30,6 +30,10 @@ import org.jpmxcfs.log.model.Limits;
  *
  * <p>Example: "save, ann's line, save, bob's line" has one best explanation. In "save, save, ann's
  * line, bob's line" either user can have made either save.
+ *
+ * <p>A login has no user in the access log, and counts as the request of a save only if nothing
+ * else can: the save {@linkplain LoginRehash looks like a rehash}, its worker has logged a login of
+ * that very user, and no request that may change a password was open, however it has ended.
  */
 final class RequestMatching {
     /** After the request that fits, so much time is left for another one that would fit, too. */
@@ -56,6 +60,12 @@ final class RequestMatching {
     private final List<Logged> requests = new ArrayList<>();
     private final List<Save> saves = new ArrayList<>();
     private long requestCount;
+
+    /** Tells whether a worker has written a user's login to the cluster log between two times. */
+    @FunctionalInterface
+    interface Logins {
+        boolean has(int worker, String user, long fromSeconds, long toSeconds);
+    }
 
     /** The user of the entries of a worker between two indexes, and the address, if certain. */
     record Match(long firstIndex, long lastIndex, Author by, String client) {}
@@ -100,6 +110,8 @@ final class RequestMatching {
         private final Step first;
         private Step last;
         private boolean isDecided;
+        private String rehashed = ""; // the user whose login would have made the same difference
+        private boolean hasLogin; // whether its worker has logged that login
         private List<Logged> settled; // its candidates when they became final; null before
 
         Save(Step first) {
@@ -114,6 +126,10 @@ final class RequestMatching {
         /** Whether both are certainly of one request. The other one may be null. */
         boolean sharesRequestWith(Save other) {
             return other != null && settled.size() == 1 && settled.equals(other.settled);
+        }
+
+        boolean fitsFileOf(Logged line) {
+            return ApiPaths.maySave(line.request, first.file);
         }
 
         boolean canBeOf(Logged line) {
@@ -150,6 +166,29 @@ final class RequestMatching {
         saves.add(new Save(step));
     }
 
+    /** Notes whose login would have made the newest save of a worker; empty for nobody's. */
+    void looksLikeRehash(int worker, String user) {
+        saves.reversed().stream()
+                .filter(save -> save.worker() == worker)
+                .findFirst()
+                .ifPresent(save -> save.rehashed = user);
+    }
+
+    /** Looks for the logins of the saves that look like a rehash. */
+    void findLogins(Logins logins) {
+        for (Save save : saves) {
+            if (!save.rehashed.isEmpty() && !save.hasLogin && !save.isDecided) {
+                long seconds = save.last.seconds;
+                save.hasLogin =
+                        logins.has(
+                                save.worker(),
+                                save.rehashed,
+                                seconds,
+                                seconds + REQUEST_SECONDS_MAX);
+            }
+        }
+    }
+
     void clear() {
         requests.clear();
         saves.clear();
@@ -168,18 +207,23 @@ final class RequestMatching {
         for (Save save : List.copyOf(saves)) {
             save.isDecided |= nowMillis / 1000 - save.last.seconds > DECIDED_SECONDS_MAX;
             Save previous = named.remove(save.worker());
-            if (save.isDecided) {
+            if (save.isDecided || (!save.rehashed.isEmpty() && !isOver(save, knownMillis))) {
+                continue;
+            }
+            if (save.hasLogin) {
+                save.isDecided = true;
+                matchOfLogin(save).ifPresent(matches::add);
                 continue;
             }
             settle(save, explained, knownMillis);
             if (save.settled == null) {
                 continue;
             }
-            String user = common(save, Request::user);
-            String client = common(save, Request::client);
+            String user = common(save.settled, Request::user);
+            String client = common(save.settled, Request::client);
             boolean isNews = save.first.by.awaitsUser() || !client.isEmpty();
             if (isNews && !user.isEmpty() && user.length() <= Limits.API_TEXT_BYTES_MAX) {
-                Author by = save.first.by.workingFor(user, common(save, Request::text));
+                Author by = save.first.by.workingFor(user, common(save.settled, Request::text));
                 long firstIndex = save.first.firstIndex;
                 Match last = save.sharesRequestWith(previous) ? matches.getLast() : null;
                 if (last != null && last.by.equals(by) && last.client.equals(client)) {
@@ -196,9 +240,33 @@ final class RequestMatching {
         return matches;
     }
 
+    /** Whether no further request can be that of a save. */
+    private static boolean isOver(Save save, long knownMillis) {
+        return knownMillis / 1000 - save.last.seconds > REQUEST_SECONDS_MAX;
+    }
+
+    private Optional<Match> matchOfLogin(Save save) {
+        List<Logged> open = requests.stream().filter(save::canBeOf).toList();
+        List<Logged> logins =
+                open.stream()
+                        .filter(line -> line.request.text().equals(LoginRehash.ROUTE))
+                        .toList();
+        if (logins.isEmpty()
+                || open.stream().anyMatch(save::fitsFileOf)
+                || save.rehashed.length() > Limits.API_TEXT_BYTES_MAX) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Match(
+                        save.first.firstIndex,
+                        save.last.lastIndex,
+                        save.first.by.workingFor(save.rehashed, LoginRehash.ROUTE),
+                        common(logins, Request::client)));
+    }
+
     /** A request that has failed or was abandoned counts only when no other one can come. */
     private void settle(Save save, Map<Subject, Explanations> explained, long knownMillis) {
-        boolean isOver = knownMillis / 1000 - save.last.seconds > REQUEST_SECONDS_MAX;
+        boolean isOver = isOver(save, knownMillis);
         Predicate<Logged> isOldEnough =
                 line -> line.isDone() && knownMillis - line.readMillis >= SETTLE_MILLIS;
         if (!isOver && requests.stream().noneMatch(isOldEnough.and(save::canBeOf))) {
@@ -213,16 +281,20 @@ final class RequestMatching {
         } else if (isOver) {
             // Kept, it would displace the request of each later save by the next one.
             saves.remove(save);
-            if (!explanations.next.containsKey(save)) {
+            // A login that fails after its password was verified has no line, and is no sign of a
+            // loss.
+            boolean isOfFailedLogin =
+                    !save.rehashed.isEmpty() && explanations.possible.get(save).isEmpty();
+            if (!isOfFailedLogin && !explanations.next.containsKey(save)) {
                 explanations.possible.keySet().forEach(overlapping -> overlapping.isDecided = true);
             }
         }
     }
 
     /** A text that all candidates of a save have in common; empty if they differ. */
-    private static String common(Save save, Function<Request, String> part) {
+    private static String common(List<Logged> candidates, Function<Request, String> part) {
         List<String> texts =
-                save.settled.stream().map(line -> line.request).map(part).distinct().toList();
+                candidates.stream().map(line -> line.request).map(part).distinct().toList();
         return texts.size() == 1 ? texts.getFirst() : "";
     }
 
@@ -243,12 +315,17 @@ final class RequestMatching {
             Map<Integer, Save> newest = new HashMap<>(); // by worker
             Set<Save> withinRuns = new HashSet<>();
             for (Save save :
-                    saves.stream().filter(it -> it.first.subject.equals(subject)).toList()) {
+                    saves.stream()
+                            .filter(it -> it.first.subject.equals(subject) && !it.hasLogin)
+                            .toList()) {
                 possible.put(
                         save,
                         save.settled != null
                                 ? save.settled
-                                : lines.stream().filter(save::canBeOf).toList());
+                                : lines.stream()
+                                        .filter(save::canBeOf)
+                                        .filter(save::fitsFileOf)
+                                        .toList());
                 Save before = newest.put(save.worker(), save);
                 if (before == null
                         || save.last.seconds - before.last.seconds > REQUEST_SECONDS_MAX) {
@@ -305,7 +382,8 @@ final class RequestMatching {
                 Optional<List<Logged>> shared =
                         Optional.ofNullable(next.get(save))
                                 .filter(later -> isClose(save, later))
-                                .flatMap(this::candidates);
+                                .flatMap(this::candidates)
+                                .filter(those -> those.stream().allMatch(save::fitsFileOf));
                 if (shared.isEmpty()) {
                     return shared;
                 }

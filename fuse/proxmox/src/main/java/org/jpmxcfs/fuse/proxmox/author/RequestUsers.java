@@ -8,17 +8,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jpmxcfs.fuse.proxmox.SecretFile;
 import org.jpmxcfs.fuse.proxmox.author.RequestMatching.Match;
 import org.jpmxcfs.fuse.proxmox.author.RequestMatching.Step;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.ClusterLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -149,6 +153,27 @@ public final class RequestUsers implements AutoCloseable {
                                 before,
                                 changeMillis))
                 .ifPresent(matching::add);
+        // Only before the rename does the tree have both versions.
+        if (file.equals(SecretFile.PASSWORDS.path())
+                && continues
+                && mutation instanceof Mutation.Write) {
+            matching.looksLikeRehash(
+                    by.pid(), LoginRehash.userBetween(content(file), content(path)).orElse(""));
+        }
+    }
+
+    private byte[] content(String path) {
+        Content content = tree.get().content(Location.of(path));
+        return content == null ? new byte[0] : content.toBytes();
+    }
+
+    private boolean hasLogin(int worker, String user, long fromSeconds, long toSeconds) {
+        return tree.get().clusterLog().newest(ClusterLog.LINES_MAX).stream()
+                .filter(line -> line.pid() == worker && line.node().equals(node))
+                .filter(line ->
+                        fromSeconds <= line.timeSeconds() && line.timeSeconds() <= toSeconds)
+                .flatMap(line -> LoggedAction.of(line).stream())
+                .anyMatch(new LoggedAction.Login(user)::equals);
     }
 
     /** Passes on the users that have become certain; returns when to look again. */
@@ -163,6 +188,7 @@ public final class RequestUsers implements AutoCloseable {
             } else {
                 read();
             }
+            matching.findLogins(this::hasLogin);
             matches = matching.decide(clock.millis(), Math.min(clock.millis(), caughtUp.millis));
         }
         for (Match match : matches) {
