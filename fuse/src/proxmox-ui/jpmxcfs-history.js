@@ -129,6 +129,7 @@
     a.jpmxcfs-link:hover { color: #3892d4; }
     .jpmxcfs-folded { display: none; }
     .jpmxcfs-narrow .jpmxcfs-folded { display: block; }
+    .jpmxcfs-without-node .jpmxcfs-node { display: block; }
 
     .jpmxcfs-grant { --mark: #2f9e4f; }
     .jpmxcfs-removal { --mark: #ec5140; }
@@ -263,7 +264,12 @@
   function userHtml(row) {
     const hint = userHint(row);
     const name = escaped(isGap(row) ? "" : row.user || "unknown");
-    return hint ? line(`<span${tooltip(hint)}>${name}</span>`, "jpmxcfs-dim") : line(name);
+    if (hint) {
+      return line(`<span${tooltip(hint)}>${name}</span>`, "jpmxcfs-dim");
+    }
+    // All administrators may be root, so a local program has its node also without that column.
+    const isLocal = row.node && row.user.endsWith(")");
+    return line(name) + (isLocal ? line(`on ${escaped(row.node)}`, "jpmxcfs-folded jpmxcfs-node jpmxcfs-dim") : "");
   }
 
   // The entry in Proxmox's tree and its page, if the user has them. The tree lists only what the user may read.
@@ -925,6 +931,7 @@
 
   function fold(grid, width) {
     grid.toggleCls("jpmxcfs-narrow", width < NARROW_PIXELS);
+    grid.toggleCls("jpmxcfs-without-node", width < WIDE_PIXELS);
     grid.query("gridcolumn[widthMin]").forEach((folded) => folded.setHidden(width < folded.widthMin));
   }
 

@@ -122,6 +122,7 @@ final class AllowList {
                 files.add(withOnlyEntries(file, List.of()));
             }
             secretsIn(file).ifPresent(files::add);
+            requestsIn(file).ifPresent(files::add);
             file.withOnly(objectsOf(file)).ifPresent(files::add);
         }
         return change.withFiles(files).objects().stream()
@@ -201,9 +202,28 @@ final class AllowList {
                 entries.add(entry);
             }
         }
-        return !entries.isEmpty() || (owner.isPresent() && privileges.mayRead(owner.get()))
+        boolean isOwnerVisible =
+                owner.isPresent()
+                        ? privileges.mayRead(owner.get())
+                        : file.isKeyOfAuthority() && user.auditsDatacenter();
+        return !entries.isEmpty() || isOwnerVisible
                 ? Optional.of(withOnlyEntries(file, entries))
                 : Optional.empty();
+    }
+
+    /** The requests to HA for the guests and nodes that the user may read. */
+    private Optional<ChangedFile> requestsIn(ChangedFile file) throws IOException {
+        if (!file.isHaQueue()) {
+            return Optional.empty();
+        }
+        List<SettingChange> entries = new ArrayList<>();
+        for (SettingChange entry : file.entries()) {
+            ObjectKey key = EntryFile.HA_REQUESTS.keyOf(entry.name());
+            if (key.kind().isGuest() ? allowsGuestOf(file) : privileges.mayRead(key)) {
+                entries.add(entry);
+            }
+        }
+        return entries.isEmpty() ? Optional.empty() : Optional.of(file.withEntries(entries));
     }
 
     /** A file without its objects, and without the name that it had before a move. */
@@ -307,6 +327,8 @@ final class AllowList {
                     Event.DiskDestroyed _,
                     Event.DiskRemoved _,
                     Event.PasswordChanged _,
+                    Event.PasswordRehashed _,
+                    Event.HaRequested _,
                     Event.SecretChanged _,
                     Event.SdnApplied _,
                     Event.NodeJoined _,

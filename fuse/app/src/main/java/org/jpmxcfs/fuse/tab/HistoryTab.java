@@ -237,7 +237,7 @@ public record HistoryTab(
         int count = 0;
         OptionalLong below = bounds.start().below();
         do {
-            ChangeQuery older = ChangeQuery.of(subject, filter(query, below));
+            ChangeQuery older = ChangeQuery.of(subject, filter(query, below)).includingRequests();
             List<Change> batch = shown.view().newest(older, BATCH_CHANGES);
             for (int i = batch.size() - 1; i >= 0; i--) {
                 ChangeHead head = batch.get(i).head();

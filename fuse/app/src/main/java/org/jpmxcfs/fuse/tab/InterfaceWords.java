@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.HaRequest;
 import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.change.SshKey;
 import org.jpmxcfs.fuse.history.change.ValueText;
@@ -117,6 +118,8 @@ final class InterfaceWords {
         ChangedFile file = object.file();
         if (object.has(Event.SdnApplied.class)) {
             return "SDN";
+        } else if (key.equals(HaRequest.WHOLE_HA)) {
+            return "HA";
         } else if (EntryFile.at(key.name()).equals(Optional.of(EntryFile.SSH_KEYS))) {
             return "SSH Keys of root";
         }

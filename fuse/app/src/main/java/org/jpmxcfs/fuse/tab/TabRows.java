@@ -130,8 +130,7 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
     private List<Row> rows(Change change, List<ChangedObject> visible, List<Part> found)
             throws IOException {
         ChangeHead head = change.head();
-        String request =
-                allowed.showsRequestOf(change, visible) ? view.routeOf(head).orElse("") : "";
+        String request = allowed.showsRequestOf(change, visible) ? head.route() : "";
         List<UndoNeed> needs = needsOfWhole(change, visible);
         List<Row> rows = new ArrayList<>();
         for (Part part : found.subList(0, Math.min(found.size(), ROWS_MAX))) {

@@ -56,6 +56,8 @@ record UndoObstacle(TabUser user, AllowList allowed, HistoryView view) {
             return Optional.of("it changed the password of " + title);
         } else if (object.has(Event.SecretChanged.class)) {
             return Optional.of("it changed a key or secret (%s)".formatted(title));
+        } else if (object.has(Event.HaRequested.class)) {
+            return Optional.of("it is a request to HA");
         } else if (object.has(Event.SdnApplied.class)) {
             return Optional.of("it applied the SDN configuration");
         } else if (object.sections().isEmpty()) {

@@ -29,6 +29,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.archive.WholeTree;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +96,27 @@ class ArchivedHistoryTest {
         }
         assertTrue(Files.readString(directory.resolve("copy/storage.cfg")).contains("/var/lib/vz"));
         assertFalse(Files.exists(directory.resolve("copy/ha/manager_status")));
+    }
+
+    @Test
+    void shouldKeepRequestsToHaWithoutItsStatus() throws IOException {
+        cluster.requestOfHa("enable-node-maintenance n2");
+        cluster.runHa();
+        cluster.requestOfHa("arm-ha");
+        cluster.runHa();
+        List<String> before = history().lines().filter(it -> it.contains("HA request")).toList();
+
+        archiveAndDropJournal();
+        DerivedDatabase.delete(cluster.data().view());
+
+        assertEquals(2, before.size());
+        assertEquals(before, history().lines().filter(it -> it.contains("HA request")).toList());
+        assertFalse(StoredTexts.in(cluster.data().archive().records()).contains("manager_status"));
+        assertTrue(StoredTexts.in(cluster.data().archive().records()).contains("arm-ha"));
+        assertTrue(run("history", "n2", "-p").out().contains("enable maintenance"));
+        cluster.trail().advance();
+        assertEquals(0, run("audit", "verify").status());
+        assertEquals(0, run("journal", "verify").status());
     }
 
     @Test

@@ -33,6 +33,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -167,6 +168,12 @@ final class BusyCluster implements AutoCloseable {
         if (random.nextInt(3) == 0) {
             log("login", "successful auth for user 'monitor@pve'");
         }
+    }
+
+    /** A user asks HA for something, and the manager takes the request. */
+    void requestOfHa(String line) {
+        save(1, WORKER.workingFor("ann@pve", ""), HaQueue.PATH, line + "\n");
+        save(1, HA, HaQueue.PATH, "");
     }
 
     void editGuest() {

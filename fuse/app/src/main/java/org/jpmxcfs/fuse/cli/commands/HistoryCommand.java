@@ -276,7 +276,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                 Optional.ofNullable(search),
                 Scope.VALUES_AND_CLIENTS,
                 changes.isAll(),
-                kinds.stream().map(this::kindOf).collect(Collectors.toSet()));
+                kinds.stream().map(this::kindOf).collect(Collectors.toSet()),
+                /* withRequests= */ true);
     }
 
     private boolean print(ChangeListing listing, ChangeQuery query) throws IOException {
@@ -389,7 +390,10 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         history.view().coverage().caveat(query).ifPresent(parts::add);
         if (by != null) {
             ChangeFilter ofAuthor = ChangeFilter.ALL.ofAuthor(query.filter().by().orElseThrow());
-            ChangeQuery all = ChangeQuery.of(Subject.OfPath.EVERYTHING, ofAuthor).includingQuiet();
+            ChangeQuery all =
+                    ChangeQuery.of(Subject.OfPath.EVERYTHING, ofAuthor)
+                            .includingQuiet()
+                            .includingRequests();
             if (history.newestChanges(all, 1).isEmpty()) {
                 parts.add(
                         "the history knows no user or program '%s'".formatted(Printable.line(by)));

@@ -157,6 +157,6 @@ public final class HistoryOutput {
     }
 
     public static String author(ChangeHead head) {
-        return Coverage.isUnexplained(head) ? UNKNOWN : head.author();
+        return Coverage.isUnexplained(head) ? UNKNOWN : head.authorWithNode();
     }
 }

@@ -33,12 +33,13 @@ record ChangeList(ChangeQuery query, List<String> notes) {
         OptionalLong index = history.changeAt(filter.until());
         ChangeQuery query =
                 new ChangeQuery(
-                        ViewEndpoints.guest(request, history, index)
-                                .orElse(new Subject.OfPath(request.path())),
-                        filter,
-                        request.text("setting", ViewEndpoints.TEXT_LENGTH_MAX),
-                        request.text("search", ViewEndpoints.TEXT_LENGTH_MAX),
-                        false);
+                                ViewEndpoints.guest(request, history, index)
+                                        .orElse(new Subject.OfPath(request.path())),
+                                filter,
+                                request.text("setting", ViewEndpoints.TEXT_LENGTH_MAX),
+                                request.text("search", ViewEndpoints.TEXT_LENGTH_MAX),
+                                false)
+                        .includingRequests();
         Optional<String> word = request.text("about", ApiRequest.PATH_LENGTH_MAX);
         if (word.isEmpty()) {
             return new ChangeList(query, List.of());

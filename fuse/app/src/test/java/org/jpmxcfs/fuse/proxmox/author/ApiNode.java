@@ -9,9 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.data.StoredNode;
@@ -21,11 +25,13 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.status.MemberList.Member;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import tools.jackson.databind.JsonNode;
 
 /** A node with an access log, whose clock and changes a test decides. */
 final class ApiNode implements AutoCloseable {
@@ -95,6 +101,18 @@ final class ApiNode implements AutoCloseable {
                 accessLog, line + '\n', StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
+    /** Logs the end of a request such as {@code PUT /access/acl}. */
+    void log(String user, String route, int status) throws IOException {
+        log(
+                String.format(
+                        Locale.ROOT,
+                        "10.0.0.9 - %s [%td/%<tm/%<tY:%<tT +0000] \"%s HTTP/1.1\" %d 13",
+                        user,
+                        Instant.ofEpochMilli(nowMillis).atZone(ZoneOffset.UTC),
+                        route.replace(" ", " /api2/json"),
+                        status));
+    }
+
     /** Saves a file as Proxmox does. */
     void save(int origin, Author by, String path, String text) {
         saveAs(node.materializer.tree().version(), origin, by, path, text);
@@ -140,6 +158,26 @@ final class ApiNode implements AutoCloseable {
                     .filter(change -> change.head().number() > index)
                     .toList();
         }
+    }
+
+    /** The user and the words of each change that {@code history} lists. */
+    List<String> rows(String... selection) throws IOException {
+        List<String> rows = new ArrayList<>();
+        Stream<String> all = Stream.concat(Stream.of("--json", "--objects"), Stream.of(selection));
+        for (String line : history(all.toArray(String[]::new))) {
+            JsonNode change = StatusJson.parse(line);
+            rows.add(
+                    change.path("summary")
+                            .valueStream()
+                            .map(it ->
+                                    it.path("object").asString()
+                                            + ": "
+                                            + it.path("what").asString())
+                            .collect(
+                                    Collectors.joining(
+                                            "; ", change.at("/by/user").asString() + " ", "")));
+        }
+        return rows;
     }
 
     List<String> history(String... arguments) {

@@ -4,7 +4,9 @@ import java.time.ZoneId;
 import java.util.Optional;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.fuse.proxmox.ProxmoxText;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.author.LoginRehash;
 import org.jpmxcfs.log.model.Author;
 
 /**
@@ -19,6 +21,7 @@ import org.jpmxcfs.log.model.Author;
  * @param takeover if it replaced the whole tree by that of another node or database: why
  * @param undone if it is an undo, and the names of its changes are known
  * @param client the address in pveproxy's log, only for those who may read that; empty if unknown
+ * @param route its request without the values, such as {@code PUT /access/acl}; empty if unknown
  */
 public record ChangeHead(
         long number,
@@ -31,9 +34,37 @@ public record ChangeHead(
         ChangeOrigin madeBy,
         Optional<String> takeover,
         Optional<UndoneChanges> undone,
-        String client) {
-
+        String client,
+        String route) {
     private static final AuthorText AUTHORS = new AuthorText();
+
+    /** A change without a route. */
+    public ChangeHead(
+            long number,
+            Optional<ChangeName> name,
+            long firstIndex,
+            long timeMillis,
+            int origin,
+            String node,
+            Author by,
+            ChangeOrigin madeBy,
+            Optional<String> takeover,
+            Optional<UndoneChanges> undone,
+            String client) {
+        this(
+                number,
+                name,
+                firstIndex,
+                timeMillis,
+                origin,
+                node,
+                by,
+                madeBy,
+                takeover,
+                undone,
+                client,
+                "");
+    }
 
     /** What messages call it, and commands accept: its name, or its number if it has none. */
     public String label() {
@@ -46,6 +77,22 @@ public record ChangeHead(
             return AUTHORS.forPeople(by);
         }
         return takeover.isPresent() ? "unknown" : node;
+    }
+
+    /**
+     * Its author for a row without a column for the node. In a cluster, a local program gets its
+     * node, as in {@code root (vim) on node2}, because all administrators may be root.
+     */
+    public String authorWithNode() {
+        String author = author();
+        return origin != 0 && AuthorText.programIn(author).isPresent()
+                ? author + " on " + node
+                : author;
+    }
+
+    /** Whether nothing but a login of this user has made it; see {@link LoginRehash}. */
+    boolean isLoginOf(String user) {
+        return route.equals(LoginRehash.ROUTE) && ProxmoxText.decode(by.apiUser()).equals(user);
     }
 
     /** Whether it is a task of this kind, as far as its author shows. */
@@ -116,7 +163,8 @@ public record ChangeHead(
                 ChangeOrigin.OTHER,
                 Optional.empty(),
                 undone,
-                client);
+                client,
+                route);
     }
 
     /** An operation if Proxmox made this change, otherwise the edit that looks like it. */

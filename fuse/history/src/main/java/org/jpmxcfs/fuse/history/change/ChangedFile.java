@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -19,7 +20,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * @param pathAfter empty if it was deleted
  * @param indexBefore the entry after which the journal has the earlier version
  * @param indexAfter the entry after which the journal has the later version
- * @param guest the guest whose configuration or firewall it is
+ * @param guest the guest whose configuration or firewall it is, or that its requests are for
  * @param objects with secrets masked; a secret that has changed may have two equal values. A
  *     migration is a change of the section {@link GuestLife#LOCATION}.
  * @param hasOtherLines whether more than its objects may have changed: comments, or all of a file
@@ -101,6 +102,16 @@ public record ChangedFile(
     /** Whether it is the certificate of a node, or that of the cluster's authority. */
     public boolean isCertificate() {
         return CERTIFICATE.matcher(path()).matches();
+    }
+
+    /** Whether it is or was the private key of the cluster's authority. */
+    public boolean isKeyOfAuthority() {
+        return paths().contains("priv/pve-root-ca.key");
+    }
+
+    /** Whether it is the queue of HA. Its entries are then the requests that the change made. */
+    public boolean isHaQueue() {
+        return path().equals(HaQueue.PATH);
     }
 
     /** Its last path. */

@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.Sha256;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 import tools.jackson.core.JacksonException;
@@ -28,8 +29,8 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A file without objects that has an entry for each user, token, key or node. The history keeps the
- * names of the entries that changed, and never their values.
+ * A file without objects that has an entry for each user, token, key, node or request. The history
+ * keeps the names of the entries that changed, and never their values.
  */
 public enum EntryFile {
     PASSWORDS(SecretFile.PASSWORDS.path(), ObjectKind.USER),
@@ -37,7 +38,9 @@ public enum EntryFile {
     SECOND_FACTORS(SecretFile.SECOND_FACTORS.path(), ObjectKind.USER),
     NOTIFICATION_TARGETS(SecretFile.NOTIFICATION_TARGETS.path(), ObjectKind.NOTIFICATION),
     SSH_KEYS("priv/authorized_keys", ObjectKind.FILE),
-    MEMBERS(CorosyncConf.PATH, ObjectKind.NODE);
+    MEMBERS(CorosyncConf.PATH, ObjectKind.NODE),
+    /** Each entry is an {@link HaRequest}, which names its own object. */
+    HA_REQUESTS(HaQueue.PATH, ObjectKind.HA_RESOURCE);
 
     static final String SECOND_FACTOR = "second factor";
 
@@ -71,6 +74,7 @@ public enum EntryFile {
                     SecretFile.NOTIFICATION_TARGETS.entries(Optional.of(content));
             case SSH_KEYS -> Optional.of(sshKeys(content));
             case MEMBERS -> members(content);
+            case HA_REQUESTS -> Optional.of(requests(content));
         };
     }
 
@@ -81,7 +85,7 @@ public enum EntryFile {
             case PASSWORDS, TOKENS ->
                     Stream.of(text.split("\n", -1)).sorted().collect(Collectors.joining("\n"));
             case SECOND_FACTORS -> sortedJson(text);
-            case NOTIFICATION_TARGETS, SSH_KEYS, MEMBERS -> text;
+            case NOTIFICATION_TARGETS, SSH_KEYS, MEMBERS, HA_REQUESTS -> text;
         };
     }
 
@@ -156,20 +160,27 @@ public enum EntryFile {
         }
     }
 
+    private static Map<String, String> requests(byte[] content) {
+        Map<String, String> names = new LinkedHashMap<>();
+        Names.ofBytes(content)
+                .lines()
+                .forEach(line -> names.put(HaRequest.of(line).toString(), ""));
+        return names;
+    }
+
     /** The object that an entry is about. Only the realm {@code pve} has its passwords here. */
     public ObjectKey keyOf(String entry) {
-        return new ObjectKey(
-                kind,
-                switch (this) {
-                    case PASSWORDS -> entry + "@pve";
-                    case SECOND_FACTORS -> entry.split(" ", 2)[0];
-                    case SSH_KEYS -> path;
-                    case TOKENS, NOTIFICATION_TARGETS, MEMBERS -> entry;
-                });
+        return switch (this) {
+            case PASSWORDS -> new ObjectKey(kind, entry + "@pve");
+            case SECOND_FACTORS -> new ObjectKey(kind, entry.split(" ", 2)[0]);
+            case SSH_KEYS -> new ObjectKey(kind, path);
+            case TOKENS, NOTIFICATION_TARGETS, MEMBERS -> new ObjectKey(kind, entry);
+            case HA_REQUESTS -> HaRequest.of(entry).object();
+        };
     }
 
     public boolean hasSecrets() {
-        return this != MEMBERS;
+        return this != MEMBERS && this != HA_REQUESTS;
     }
 
     /** What an entry with a secret is to its object, such as {@code password}. */
@@ -187,6 +198,7 @@ public enum EntryFile {
             case SSH_KEYS -> new Event.SecretChanged("SSH key", effect, SshKey.ofEntry(entry));
             case MEMBERS ->
                     effect == Effect.REMOVED ? new Event.NodeLeft() : new Event.NodeJoined();
+            case HA_REQUESTS -> new Event.HaRequested(HaRequest.of(entry));
         };
     }
 }

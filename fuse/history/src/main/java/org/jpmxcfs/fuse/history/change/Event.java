@@ -158,6 +158,9 @@ public sealed interface Event {
     /** The password of a user, storage or realm was set, changed or removed. */
     record PasswordChanged(Effect effect) implements Event {}
 
+    /** A login stored the same password with a newer kind of hash. */
+    record PasswordRehashed() implements Event {}
+
     /**
      * A secret or a means of login, such as a {@code second factor}, came, changed or went.
      *
@@ -171,6 +174,9 @@ public sealed interface Event {
 
     /** The configuration of SDN was applied. */
     record SdnApplied() implements Event {}
+
+    /** HA's manager was asked for something. Nothing shows whether it has complied. */
+    record HaRequested(HaRequest request) implements Event {}
 
     /** A node was added to {@code corosync.conf}. */
     record NodeJoined() implements Event {}

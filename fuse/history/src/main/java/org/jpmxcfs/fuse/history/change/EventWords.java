@@ -189,7 +189,11 @@ final class EventWords {
                                     .formatted(disk.setting(), ValueText.ROW.of(disk.value())));
 
             case Event.PasswordChanged(Effect effect) -> Phrase.of("password " + verb(effect));
+            case Event.PasswordRehashed _ ->
+                    Phrase.of("password stored with a newer hash at login");
             case Event.SecretChanged secret -> secretChanged(secret);
+            case Event.HaRequested(HaRequest request) ->
+                    Phrase.of("HA request: " + request.action());
             case Event.SdnApplied _ -> Phrase.of("applied");
             case Event.NodeJoined _ -> Phrase.of("joined the cluster");
             case Event.NodeLeft _ -> Phrase.of("left the cluster");

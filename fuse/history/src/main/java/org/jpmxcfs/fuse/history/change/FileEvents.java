@@ -64,11 +64,12 @@ final class FileEvents {
         Optional<EntryFile> form = EntryFile.at(file.path());
         for (SettingChange entry : file.entries()) {
             Effect effect = effect(entry.before().isPresent(), entry.after().isPresent());
-            objects.add(
-                    object(
-                            form.orElseThrow().keyOf(entry.name()),
-                            file,
-                            form.get().eventOf(entry.name(), effect)));
+            ObjectKey key = form.orElseThrow().keyOf(entry.name());
+            Event event = form.get().eventOf(entry.name(), effect);
+            boolean isRehash =
+                    event.equals(new Event.PasswordChanged(Effect.CHANGED))
+                            && change.head().isLoginOf(key.name());
+            objects.add(object(key, file, isRehash ? new Event.PasswordRehashed() : event));
         }
         SecretOwners.ofFile(file.path())
                 .map(owner -> object(owner, file, eventOfSecret(file)))
@@ -92,7 +93,8 @@ final class FileEvents {
     }
 
     private static ChangedObject object(ObjectKey key, ChangedFile file, Event event) {
-        return new ChangedObject(key, file, List.of(), List.of(event), List.of(), false);
+        boolean isRoutine = event instanceof Event.PasswordRehashed;
+        return new ChangedObject(key, file, List.of(), List.of(event), List.of(), isRoutine);
     }
 
     private static ObjectKey keyOf(ChangedFile file) {

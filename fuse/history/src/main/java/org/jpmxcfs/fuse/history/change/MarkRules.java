@@ -250,6 +250,8 @@ public final class MarkRules {
                     Event.DiskReassigned _,
                     Event.DiskRemoved _,
                     Event.PasswordChanged _,
+                    Event.PasswordRehashed _,
+                    Event.HaRequested _,
                     Event.SecretChanged _,
                     Event.SdnApplied _,
                     Event.NodeJoined _,
@@ -337,7 +339,7 @@ public final class MarkRules {
     private boolean changesSecret(ChangedObject object) {
         ObjectKey key = object.key();
         ObjectKind kind = key.kind();
-        if (kind.isCredential()) {
+        if (kind.isCredential() || object.file().isKeyOfAuthority()) {
             return true;
         }
         boolean isLogin = kind == ObjectKind.USER || kind == ObjectKind.TOKEN;

@@ -52,7 +52,7 @@ final class Digest {
         this.before = before;
         this.dueMillis = dueMillis;
         this.faults = faults;
-        changeLines = new ChangeLines(LINES_MAX, this::time, ChangeHead::author);
+        changeLines = new ChangeLines(LINES_MAX, this::time, ChangeHead::authorWithNode);
         newFaults = ConfigFault.without(faults, before.findings());
     }
 
@@ -63,7 +63,7 @@ final class Digest {
                         Optional.of(Moment.at(Instant.ofEpochMilli(dueMillis))),
                         Optional.empty(),
                         ChangeFilter.ALL.path());
-        ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, period);
+        ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, period).includingRequests();
         List<Coverage.Gap> quiet = new ArrayList<>();
         for (Coverage.Gap gap : history.view().coverage().gaps(query)) {
             Optional<UnrecordedPeriod> unrecorded = history.periodOf(gap);

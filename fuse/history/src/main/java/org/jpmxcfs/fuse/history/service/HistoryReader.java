@@ -270,7 +270,9 @@ public final class HistoryReader implements AutoCloseable {
 
     /** Whether a word names the author of a change that a filter without an author selects. */
     public boolean isAuthor(String word, ChangeFilter filter) throws IOException {
-        ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, filter.ofAuthor(word));
+        ChangeQuery query =
+                ChangeQuery.of(Subject.OfPath.EVERYTHING, filter.ofAuthor(word))
+                        .includingRequests();
         return filter.by().isEmpty() && !view().newest(query, 1).isEmpty();
     }
 

@@ -188,12 +188,8 @@ public final class Subscription {
                             Optional.empty(),
                             _ -> true);
             view.forEach(
-                    new ChangeQuery(
-                            Subject.OfPath.EVERYTHING,
-                            range,
-                            Optional.empty(),
-                            Optional.empty(),
-                            true),
+                    ChangeQuery.includingQuiet(Subject.OfPath.EVERYTHING, range)
+                            .includingRequests(),
                     change -> changes.add(change) && changes.size() < BATCH_CHANGES_MAX);
             for (Change change : changes) {
                 long number = change.head().number();

@@ -148,7 +148,9 @@ final class SelectedChanges {
             ChangeHead head = view.change(entry).orElseThrow().head();
             listed.put(head.number(), head);
         }
-        ChangeQuery query = ChangeQuery.includingQuiet(selection.subject(), selection.filter());
+        ChangeQuery query =
+                ChangeQuery.includingQuiet(selection.subject(), selection.filter())
+                        .includingRequests();
         List<Change> found = new ArrayList<>();
         view.forEach(query, change -> !isWanted(change.head(), listed) || found.add(change));
         HistoryView.Expander expander = view.expander(query);

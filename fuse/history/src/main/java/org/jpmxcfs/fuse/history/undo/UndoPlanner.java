@@ -79,7 +79,7 @@ public final class UndoPlanner {
                             Optional.of(Moment.after(last)),
                             Optional.empty(),
                             _ -> true);
-            ChangeQuery query = ChangeQuery.includingQuiet(subject, only);
+            ChangeQuery query = ChangeQuery.includingQuiet(subject, only).includingRequests();
             for (Change found : view.newest(query, 1)) {
                 part = Optional.of(view.expander(query).expand(found));
             }

@@ -126,6 +126,16 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
 
             case Event.PasswordChanged(Effect effect) ->
                     effect == Effect.ADDED ? Verdict.REVERSED : returningSecret("password");
+            case Event.PasswordRehashed _ ->
+                    Verdict.refused(
+                            "the login of %s did not change the password, only its hash"
+                                    .formatted(object.key()),
+                            "");
+            case Event.HaRequested _ ->
+                    new Verdict(
+                            isNamed ? Treatment.REFUSED : Treatment.LEFT,
+                            "a request to HA cannot be undone",
+                            "ask Proxmox for the opposite");
             case Event.SecretChanged _, Event.FileChanged _, Event.FileMoved _ when isState ->
                     state();
             case Event.SecretChanged(String noun, Effect effect, _) ->

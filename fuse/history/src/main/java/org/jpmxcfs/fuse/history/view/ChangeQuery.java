@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  * @param scope where the search looks
  * @param withQuiet also changes that {@link ChangeWords#of} has no words for, such as of locks
  * @param kinds of objects; empty for all
+ * @param withRequests also requests to HA, which are rows of a list but no versions of a subject
  */
 public record ChangeQuery(
         Subject subject,
@@ -29,7 +30,8 @@ public record ChangeQuery(
         Optional<String> search,
         Scope scope,
         boolean withQuiet,
-        Set<ObjectKind> kinds) {
+        Set<ObjectKind> kinds,
+        boolean withRequests) {
     /** Where a search looks. */
     public enum Scope {
         /** Rows and settings. */
@@ -45,15 +47,17 @@ public record ChangeQuery(
             Optional<String> setting,
             Optional<String> search,
             boolean withQuiet) {
-        this(subject, filter, setting, search, Scope.VALUES, withQuiet, Set.of());
+        this(subject, filter, setting, search, Scope.VALUES, withQuiet, Set.of(), false);
     }
 
     public ChangeQuery ofKinds(Set<ObjectKind> only) {
-        return new ChangeQuery(subject, filter, setting, search, scope, withQuiet, only);
+        return new ChangeQuery(
+                subject, filter, setting, search, scope, withQuiet, only, withRequests);
     }
 
     public ChangeQuery searching(Optional<String> text, Scope where) {
-        return new ChangeQuery(subject, filter, setting, text, where, withQuiet, kinds);
+        return new ChangeQuery(
+                subject, filter, setting, text, where, withQuiet, kinds, withRequests);
     }
 
     /** The same for the change with a number, in place of its period. */
@@ -68,16 +72,22 @@ public record ChangeQuery(
 
     /** The same for another subject. */
     public ChangeQuery about(Subject other) {
-        return new ChangeQuery(other, filter, setting, search, scope, withQuiet, kinds);
+        return new ChangeQuery(
+                other, filter, setting, search, scope, withQuiet, kinds, withRequests);
     }
 
     public ChangeQuery withFilter(ChangeFilter other) {
-        return new ChangeQuery(subject, other, setting, search, scope, withQuiet, kinds);
+        return new ChangeQuery(
+                subject, other, setting, search, scope, withQuiet, kinds, withRequests);
     }
 
     /** The same with the changes that have no words. */
     public ChangeQuery includingQuiet() {
-        return new ChangeQuery(subject, filter, setting, search, scope, true, kinds);
+        return new ChangeQuery(subject, filter, setting, search, scope, true, kinds, withRequests);
+    }
+
+    public ChangeQuery includingRequests() {
+        return new ChangeQuery(subject, filter, setting, search, scope, withQuiet, kinds, true);
     }
 
     public static ChangeQuery of(Subject subject, ChangeFilter filter) {
@@ -105,7 +115,7 @@ public record ChangeQuery(
 
     RowSearch.Byline byline(ChangeHead head) {
         String client = scope == Scope.VALUES_AND_CLIENTS ? head.client() : "";
-        return new RowSearch.Byline(head.label(), head.author(), client);
+        return new RowSearch.Byline(head.label(), head.authorWithNode(), client);
     }
 
     /** The words for a change that this query has found. */

@@ -160,7 +160,8 @@ final class ChangeReader {
                 Optional.ofNullable(row.text("undone_names"))
                         .map(UndoneChanges::decode)
                         .filter(undone -> undone.count() > 1 || !isOfSeveral),
-                change.client());
+                change.client(),
+                change.route());
     }
 
     Optional<ChangeHead> head(long id) throws IOException {

@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.view.ViewSchema.ChangeRow;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -67,11 +68,15 @@ final class ChangeRecorder {
                 database.list(
                         """
                         SELECT %s, (SELECT version FROM steps WHERE entry = c.number) AS last_version
-                        FROM %s WHERE c.number >= ? ORDER BY c.number DESC LIMIT ?\
+                        FROM %s WHERE c.number >= ? AND NOT EXISTS (
+                            SELECT 1 FROM files
+                            WHERE change = c.id AND path = (SELECT id FROM paths WHERE path = ?))
+                        ORDER BY c.number DESC LIMIT ?\
                         """
                                 .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
                         this::reopened,
                         replacedIndex,
+                        HaQueue.PATH,
                         ChangeGrouping.OPEN_MAX);
         long firstId = newestFirst.stream().mapToLong(change -> change.id).min().orElse(0);
         for (int i = newestFirst.size() - 1; i >= 0; i--) {
@@ -205,6 +210,8 @@ final class ChangeRecorder {
         long traces = 0;
         List<StepReader.Part> parts = step.parts();
         Optional<OpenChange> continued = Optional.empty();
+        // A request to HA is a change of its own. The grouping never sees it, so it divides none.
+        boolean isRequest = false;
         if (step.transfer().isEmpty()) {
             List<FileStep> files = parse(parts.getFirst(), entry.index());
             parts = List.of(_ -> files); // parsed only once
@@ -212,10 +219,14 @@ final class ChangeRecorder {
                 traces |= step.trace().evidence(file, entry);
             }
             SaveTrace trace = entry.index() < firstNewEntry ? SaveTrace.NONE : step.trace();
-            continued =
-                    grouping.continuedBy(
-                            new ChangeGrouping.Next(entry, request, step.seconds(), files, trace),
-                            kept);
+            isRequest = files.stream().anyMatch(FileStep::isOfRequests);
+            if (!isRequest) {
+                continued =
+                        grouping.continuedBy(
+                                new ChangeGrouping.Next(
+                                        entry, request, step.seconds(), files, trace),
+                                kept);
+            }
         }
         OpenChange change =
                 continued.orElseGet(() ->
@@ -289,7 +300,9 @@ final class ChangeRecorder {
             record(files, new Cause(entry.index(), Optional.of(change)));
             files.forEach(file -> paths.add(file.path()));
         }
-        grouping.add(change, paths);
+        if (!isRequest) {
+            grouping.add(change, paths);
+        }
         return change.id;
     }
 

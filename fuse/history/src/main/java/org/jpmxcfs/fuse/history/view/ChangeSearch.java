@@ -37,8 +37,10 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -71,8 +73,8 @@ final class ChangeSearch {
      * Selects the changes whose rows may print the pattern ?1 of a {@link RowSearch}. Beside what a
      * change wrote, a row prints the name of its guest, the snapshot of a rollback, the value that
      * a pending one is to replace, and the ID (?2) of a change that it undid or that has made an
-     * entry of user.cfg invalid. ?3 are the authors with the pattern, and ?4 the unknown ones. ?5
-     * is whether it may be a uid, or the checksum of a long value that was cut.
+     * entry of user.cfg invalid. ?3 are the authors with the pattern, and ?4 those that print their
+     * node. ?5 is whether it may be a uid, or the checksum of a long value that was cut.
      */
     private static final String WITH_PATTERN =
             """
@@ -310,8 +312,12 @@ final class ChangeSearch {
         }
         if (query.subject() instanceof Subject.OfObjects of) {
             whereIdIn(
-                    OF_OBJECTS + "o.id IN (SELECT value FROM json_each(?)) UNION " + OF_ENTRIES,
-                    of.ids().toString());
+                    OF_OBJECTS
+                            + "o.id IN (SELECT value FROM json_each(?)) UNION "
+                            + OF_ENTRIES
+                            + " UNION SELECT change FROM files WHERE path = ?",
+                    of.ids().toString(),
+                    of.key().kind() == ObjectKind.NODE ? idOf(HaQueue.PATH) : 0);
             return;
         }
         String path = query.subject().path();
@@ -327,10 +333,25 @@ final class ChangeSearch {
         followNames(path);
         if (ids.size() < PATHS_MAX) {
             for (Period period : periods) {
-                ids.add(database.number("SELECT id FROM paths WHERE path = ?", period.path()));
+                ids.add(idOf(period.path()));
+            }
+            if (query.withRequests() && nodeAt(path).isPresent()) {
+                ids.add(idOf(HaQueue.PATH));
             }
             whereIdIn("SELECT change FROM files WHERE path IN " + list(ids));
         }
+    }
+
+    private long idOf(String path) throws IOException {
+        return database.number("SELECT id FROM paths WHERE path = ?", path);
+    }
+
+    /** The node whose directory has this path. */
+    private static Optional<ObjectKey> nodeAt(String path) {
+        return path.startsWith(GuestPath.NODES) && path.indexOf('/', GuestPath.NODES.length()) < 0
+                ? Optional.of(
+                        new ObjectKey(ObjectKind.NODE, path.substring(GuestPath.NODES.length())))
+                : Optional.empty();
     }
 
     /** The changes of its own files, and of its parts of shared files while it existed. */
@@ -436,7 +457,11 @@ final class ChangeSearch {
                         pattern,
                         ChangeName.parse(word).map(ChangeName::code).orElse(-1L),
                         authors(by -> name.matcher(names.forPeople(by)).find()).toString(),
-                        authors(by -> !by.isKnown()).toString(),
+                        authors(by ->
+                                        !by.isKnown()
+                                                || AuthorText.programIn(names.forPeople(by))
+                                                        .isPresent())
+                                .toString(),
                         word.matches("[0-9a-f-]{8,}") ? 1 : 0,
                         IDS_MAX);
         if (ids.size() < IDS_MAX) {
@@ -603,6 +628,9 @@ final class ChangeSearch {
     }
 
     private Optional<ChangedFile> narrowed(ChangeHead head, ChangedFile file) {
+        if (file.isHaQueue() && !query.withRequests()) {
+            return Optional.empty();
+        }
         Optional<ChangedFile> part =
                 file.paths().stream().anyMatch(query.filter().path())
                         ? ofSubject(head, file)
@@ -647,6 +675,9 @@ final class ChangeSearch {
             return file.isDirectory() ? Optional.empty() : only(head, file, of::owns);
         }
         String subject = query.subject().path();
+        if (file.isHaQueue() && nodeAt(subject).isPresent()) {
+            return standingFor(head, file, nodeAt(subject).get()::equals);
+        }
         for (String path : file.paths()) {
             Period now = new Period(path, head.firstIndex(), head.firstIndex());
             if (subject.isEmpty()

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.legacy.StepListing;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -66,9 +67,21 @@ public final class CompleteListing {
                         query.subject().path(),
                         query.filter().of(query.filter().path().and(isOther)),
                         step ->
-                                (withUncovered && isOutsideView(step))
+                                (withUncovered && isOutsideView(step) && !isListedRequest(step))
                                         || lifetimes.stream().anyMatch(it -> it.has(step)),
                         /* isBySteps= */ !lifetimes.isEmpty());
+    }
+
+    /** Whether a step is a request to HA that the view lists already. */
+    private boolean isListedRequest(PathChange step) {
+        try {
+            return query.withRequests()
+                    && step.place().equals(HaQueue.PATH)
+                    && step.sizeAfter() > 0
+                    && view.head(step.index()).isPresent();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Whether the view alone lacks something that a query asks for. */

@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.materializer.history.HaQueue;
 
 /**
  * What one entry did to one path.
@@ -62,6 +63,21 @@ record FileStep(
                     entries.map(all -> Map.of(key, new ConfigObject(key, all))),
                     content.map(form.get()::sorted));
         }
+    }
+
+    /** The step that adds these lines to the queue of HA. */
+    static FileStep ofRequests(PathState before, byte[] lines) {
+        return new FileStep(
+                HaQueue.PATH,
+                Version.read(HaQueue.PATH, before, Optional.empty()),
+                Version.read(HaQueue.PATH, PathState.FILE, Optional.of(lines)),
+                Optional.empty(),
+                false,
+                0);
+    }
+
+    boolean isOfRequests() {
+        return path.equals(HaQueue.PATH);
     }
 
     FileStep withVersions(Version earlier, Version later) {

@@ -17,11 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -132,6 +134,12 @@ public final class GuestFinder {
                     .ifPresent(owner ->
                             byOwner.computeIfAbsent(owner, _ -> new ArrayList<>()).add(row));
         }
+        for (ObjectKey node : nodesWithRequests(word)) {
+            if (match.fits(word, node)) {
+                byOwner.computeIfAbsent(node, _ -> new ArrayList<>())
+                        .add(new Row(0, node, GuestPath.NODES + node.name() + "/config", OPEN));
+            }
+        }
         // Each node has the storage "local", also if storage.cfg does not define it.
         for (String name : ObjectKind.STORAGE.builtIn()) {
             ObjectKey key = new ObjectKey(ObjectKind.STORAGE, name);
@@ -152,6 +160,22 @@ public final class GuestFinder {
             meanings.add(new Meaning(subject, subject.path(), end));
         });
         return meanings;
+    }
+
+    /** The nodes that a word may fit, among those that HA was asked about. They need no options. */
+    private List<ObjectKey> nodesWithRequests(String word) throws IOException {
+        return database
+                .list(
+                        """
+                        SELECT k.name FROM objects o CROSS JOIN keys k WHERE o.path = ? AND k.name LIKE ?
+                            AND EXISTS (SELECT 1 FROM facts WHERE object = o.id AND key = k.id)\
+                        """,
+                        row -> EntryFile.HA_REQUESTS.keyOf(row.text(1)),
+                        HaQueue.PATH,
+                        "% " + word.replaceFirst("^.* ", "") + "%")
+                .stream()
+                .filter(key -> key.kind() == ObjectKind.NODE)
+                .toList();
     }
 
     /**

@@ -283,14 +283,6 @@ public final class HistoryView implements AutoCloseable {
                 .head(database.number("SELECT change FROM steps WHERE entry = ?", entry));
     }
 
-    /** The request of a change without its values, such as {@code PUT /access/acl}, if known. */
-    public Optional<String> routeOf(ChangeHead head) throws IOException {
-        return database.first(
-                "SELECT route FROM change_log WHERE id = ? AND route != ''",
-                row -> row.text(1),
-                head.firstIndex());
-    }
-
     /** The number of the change with a name; fails unless there is exactly one. */
     public long numberOf(ChangeName name) throws IOException {
         List<Long> numbers =

@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
+import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
 import org.jpmxcfs.fuse.history.view.GuestRecorder.Life;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
@@ -55,9 +58,33 @@ final class ObjectRecorder {
             if (firewall.matches()) {
                 guests.withId(Long.parseLong(firewall.group(1)), cause)
                         .ifPresent(life -> lives.put(file.path(), life));
+            } else if (file.isOfRequests()) {
+                endRequests(cause);
+                guestOfRequests(file, cause).ifPresent(life -> lives.put(file.path(), life));
             }
         }
         return lives;
+    }
+
+    /** The view does not see the manager take a request, and the same one may come again. */
+    private void endRequests(Cause cause) throws IOException {
+        database.run(
+                "UPDATE facts SET until = since WHERE until = ? AND (object, key) IN (SELECT object, key FROM edits WHERE change = ?)",
+                ViewSchema.OPEN,
+                cause.entry());
+    }
+
+    /** The guest that all requests of a step are for. Proxmox adds one request at a time. */
+    private Optional<Life> guestOfRequests(FileStep file, Cause cause) throws IOException {
+        List<OptionalLong> ids =
+                file.after().objects().orElse(Map.of()).values().stream()
+                        .flatMap(queue -> queue.settings().keySet().stream())
+                        .map(request -> EntryFile.HA_REQUESTS.keyOf(request).guest())
+                        .distinct()
+                        .toList();
+        return ids.size() == 1 && ids.getFirst().isPresent()
+                ? guests.withId(ids.getFirst().getAsLong(), cause)
+                : Optional.empty();
     }
 
     private void recordFile(FileStep file, Cause cause) throws IOException {

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.HaRequest;
 import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.past.ChangeName;
@@ -31,6 +32,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -219,6 +221,7 @@ final class StepReader {
     List<Part> everything() throws IOException {
         Map<String, RawFile> all = findAll();
         all.values().removeIf(file -> file.content().isEmpty());
+        all.remove(HaQueue.PATH); // a request is an event, and no state
         return parts(all.keySet(), Map.of(), all);
     }
 
@@ -254,6 +257,9 @@ final class StepReader {
         }
         Map<String, RawFile> before = new HashMap<>();
         List<String> paths = Replayer.pathsOf(entry, tree);
+        if (HaQueue.isFilledBy(entry.mutation(), paths, tree)) {
+            return applyRequest(entry);
+        }
         for (String path : paths) {
             if (ChangeFilter.isInView(path)) {
                 before.put(path, find(path));
@@ -305,6 +311,31 @@ final class StepReader {
                                 place,
                                 before.getOrDefault(place, RawFile.NOTHING).content(),
                                 tree)));
+    }
+
+    private Optional<Step> applyRequest(Entry entry) throws IOException {
+        RawFile before = find(HaQueue.PATH);
+        replayer.apply(entry);
+        byte[] after = bytesOf(find(HaQueue.PATH));
+        byte[] lines = HaRequest.addedLines(bytesOf(before), after);
+        if (lines.length == 0 || RemovedContent.isIn(after)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Step(
+                        entry,
+                        ChangeName.ofStep(tree.root()),
+                        tree.root().mtime(),
+                        tree.version(),
+                        List.of(_ -> List.of(FileStep.ofRequests(before.state(), lines))),
+                        lines.length,
+                        Optional.empty(),
+                        SaveTrace.NONE,
+                        _ -> Optional.empty()));
+    }
+
+    private static byte[] bytesOf(RawFile file) {
+        return file.content().map(Content::toBytes).orElseGet(() -> new byte[0]);
     }
 
     private static long sizeOf(Collection<RawFile> files) {

@@ -70,6 +70,8 @@ class MarkRulesTest {
                     domains.cfg $ pve: pve~\ttfa type=oath $ pve: pve $ protection
                     domains.cfg $ pve: pve $ pve: pve~\ttfa type=oath $ ''
                     priv/tfa.cfg $ {"users":{"b@pve":{"totp":[{"id":"a"}]}}} $ {"users":{}} $ protection secret
+                    priv/pve-root-ca.key $ old $ new $ secret
+                    pve-root-ca.pem $ old $ new $ ''
                     priv/tfa.cfg $ {"users":{}} $ {"users":{"b@pve":{"totp":[{"id":"a"}]}}} $ secret
                     jobs.cfg $ vzdump: j~\tall 1 $ vzdump: j~\tall 1~\tenabled 0 $ protection
                     jobs.cfg $ vzdump: j~\tenabled 1 $ vzdump: j $ ''

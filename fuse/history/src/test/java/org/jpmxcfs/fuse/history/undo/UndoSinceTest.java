@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.undo;
 
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -14,7 +15,10 @@ import java.util.Set;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.history.HaQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +78,31 @@ class UndoSinceTest {
         assertEquals(count + 1, bench.changes().size());
         bench.undo(bench.changes().get(count).head().number());
         assertEquals(after, bench.tree());
+    }
+
+    @Test
+    void shouldLeaveRequestsToHaAndTakeBackTheRest() throws IOException {
+        bench.save(DB, "memory: 1024\n");
+        bench.save(NEW, "memory: 64\n");
+        Author tool = new Author(0, 0, 77, "ha-manager");
+        long request = bench.saveAsProxmoxDoes(tool, HaQueue.PATH, "stop vm:101 0\n");
+        bench.saveAsProxmoxDoes(tool, HaQueue.PATH, "stop vm:101 0\nstop vm:102 0\n");
+        before.put(HaQueue.PATH, bench.text(HaQueue.PATH));
+
+        UndoReport report = bench.undoAllAfter(start);
+
+        assertEquals(List.of(), report.skipped());
+        assertEquals(before, bench.tree());
+        assertTrue(
+                report.toString().contains("a request to HA cannot be undone"), report::toString);
+        for (Subject subject :
+                List.of(Subject.OfPath.EVERYTHING, new Subject.OfPath(HaQueue.PATH))) {
+            RefusedException refused =
+                    assertThrows(
+                            RefusedException.class,
+                            () -> bench.plan(undo -> undo.of(request, subject)));
+            assertTrue(refused.getMessage().contains("a request to HA"), refused::getMessage);
+        }
     }
 
     @Test

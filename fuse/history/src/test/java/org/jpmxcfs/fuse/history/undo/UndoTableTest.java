@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.HaRequest;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -83,6 +84,8 @@ class UndoTableTest {
                     new Event.PasswordChanged(Effect.CHANGED),
                     new Event.SecretChanged("secret", Effect.REMOVED),
                     new Event.SdnApplied(),
+                    new Event.PasswordRehashed(),
+                    new Event.HaRequested(HaRequest.of("arm-ha")),
                     new Event.NodeJoined(),
                     new Event.NodeLeft(),
                     new Event.FileChanged(Effect.CHANGED),

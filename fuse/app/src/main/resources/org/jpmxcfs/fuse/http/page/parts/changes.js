@@ -82,8 +82,11 @@ export function signature(change) {
   return html`<b>${change.author}</b>${node && ` on ${node}`}`;
 }
 
-/** The name of who made a change, else of the node that it was made on. */
+/** The name of who made a change, with the node for a local program; else the node that it was made on. */
 export function person(change) {
+  if (change.author?.endsWith(')') && change.nodeName !== NO_NODE) {
+    return `${change.by.user} on ${change.nodeName}`;
+  }
   return change.by?.user ?? (isUnexplained(change) ? 'unknown' : change.nodeName);
 }
 
