@@ -41,6 +41,7 @@ sub describe {
         type => $type,
         format => $format,
         description => $schema->{description} // '',
+        sensitive => $schema->{sensitive} || $item->{sensitive} ? JSON::PP::true : JSON::PP::false,
         options => [map { describe($_, $options->{$_}) } grep { ref $options->{$_} } sort keys %$options],
     };
 }
@@ -54,20 +55,19 @@ sub plugin_class_of {
     return eval { $parsers{$file}->("/etc/pve/$file", ''); 1 } ? undef : $class;
 }
 
-# The settings of all types of sections; a plugin may mark some as sensitive.
+# The settings of all types of sections. The parser also accepts a property that no type lists among its options.
 sub section_settings {
     my ($class) = @_;
     my $registry = $class->private();
     my %schemas = %{ $registry->{propertyList} // {} };
-    my (%used, %sensitive);
-    for my $type (keys %{ $registry->{plugins} // {} }) {
+    for my $type (sort keys %{ $registry->{plugins} // {} }) {
         %schemas = (%{ $registry->{plugins}{$type}->properties() // {} }, %schemas);
-        %used = (%used, %{ $registry->{options}{$type} // {} });
-        %sensitive = (%sensitive, %{ $registry->{plugindata}{$type}{'sensitive-properties'} // {} });
+        $schemas{$_} //= {} for keys %{ $registry->{options}{$type} // {} };
     }
-    return map {
-        +{ %{ describe($_, $schemas{$_} // {}) }, sensitive => $sensitive{$_} ? JSON::PP::true : JSON::PP::false }
-    } sort keys %used;
+    for my $plugin (values %{ $registry->{plugindata} // {} }) {
+        $schemas{$_} = { %{ $schemas{$_} // {} }, sensitive => 1 } for keys %{ $plugin->{'sensitive-properties'} // {} };
+    }
+    return settings_in(\%schemas);
 }
 
 sub settings_in {

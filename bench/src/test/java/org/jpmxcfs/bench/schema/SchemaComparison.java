@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.bench.schema.ProxmoxSchema.ApiMethod;
 import org.jpmxcfs.bench.schema.ProxmoxSchema.Property;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.author.KnownRequests;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -48,7 +49,7 @@ final class SchemaComparison {
                     "pve-poolid", "pool",
                     "pve-groupid", "user-group",
                     "pve-realm", "realm",
-                    "pve-sdn-.+-id", "SDN object");
+                    "pve-sdn-(.+)-id", "$1");
 
     private static final Pattern OF_SECRET =
             Pattern.compile(
@@ -130,7 +131,7 @@ final class SchemaComparison {
         for (Property part :
                 Stream.concat(Stream.of(setting), setting.options().stream()).toList()) {
             String place = part.equals(setting) ? subject : subject + "," + part.name();
-            if (looksSecret(part) && !row.hasSecret()) {
+            if (looksSecret(part) && !row.hasSecret() && !isMaskedOption(setting, part)) {
                 add(Topic.SECRET, place, "may be a secret, and its row does not say so");
             }
             targetOf(part)
@@ -152,7 +153,7 @@ final class SchemaComparison {
         }
         for (Property option : setting.options()) {
             if (form == ValueForm.OPTIONS
-                    && isBoolean(option) != KnownSettings.isBooleanOption(option.name())) {
+                    && isBoolean(option) != KnownSettings.isBooleanOption(row, option.name())) {
                 add(
                         Topic.FORM,
                         subject + "," + option.name(),
@@ -185,10 +186,15 @@ final class SchemaComparison {
                                 .find());
     }
 
+    private static boolean isMaskedOption(Property setting, Property part) {
+        return !part.equals(setting) && SecretSettings.isSecret(setting.name(), part.name() + "=x");
+    }
+
     private static Optional<String> targetOf(Property property) {
         return TARGETS.entrySet().stream()
                 .filter(format -> property.format().matches(format.getKey() + "(-list|-opt)?"))
-                .map(Map.Entry::getValue)
+                .map(format ->
+                        property.format().replaceFirst(format.getKey() + ".*", format.getValue()))
                 .findFirst();
     }
 

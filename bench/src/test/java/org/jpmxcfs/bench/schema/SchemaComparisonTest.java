@@ -58,11 +58,26 @@ class SchemaComparisonTest {
                         property("nodes", "string", "pve-node-list"),
                         property("password", "string", ""),
                         property("disable", "boolean", ""));
+        Property tfa =
+                new Property(
+                        "tfa",
+                        "string",
+                        "",
+                        "",
+                        false,
+                        List.of(new Property("key", "string", "", "", true, List.of())));
+        Property fabric = property("fabric", "string", "pve-sdn-fabric-id");
         ProxmoxSchema release =
                 new ProxmoxSchema(
                         "9.2",
                         List.of("storage.cfg", "/lxc/"),
-                        Map.of("storage.cfg", storage),
+                        Map.of(
+                                "storage.cfg",
+                                storage,
+                                "domains.cfg",
+                                List.of(tfa),
+                                "sdn/zones.cfg",
+                                List.of(fabric)),
                         List.of(
                                 new ApiMethod(
                                         "PUT",

@@ -183,6 +183,24 @@ class ReferencesTest {
     }
 
     @Test
+    void shouldRenameAndForgetTheNodesOfAnEvpnController() throws IOException {
+        // given
+        String path = "sdn/controllers.cfg";
+        Files.writeString(tree.resolve(path), "evpn: one\n\tnodes a,b\n\nevpn: two\n\tnodes b\n");
+        String zone = "evpn: z\n\tcontroller one\n";
+        Files.writeString(tree.resolve("sdn/zones.cfg"), zone + "\tsecondary-controllers two\n");
+
+        // when
+        Map<String, String> renamed = after(References.renamed(files, "b", "c"));
+        Map<String, String> removed = after(References.without(files, List.of("b")));
+
+        // then
+        assertEquals("evpn: one\n\tnodes a,c\n\nevpn: two\n\tnodes c\n", renamed.get(path));
+        assertEquals("evpn: one\n\tnodes a\n\n", removed.get(path));
+        assertEquals(zone, removed.get("sdn/zones.cfg"));
+    }
+
+    @Test
     void shouldForgetANodeAndItsGuests() throws IOException {
         // when
         Path guest = Files.createDirectories(tree.resolve("nodes/b/lxc")).resolve("101.conf");

@@ -223,7 +223,7 @@ public final class SettingWords {
             Optional<String> from = Optional.ofNullable(old.get(name));
             Optional<String> to = Optional.ofNullable(now.get(name));
             Optional<String> ifAbsent =
-                    row.form() == ValueForm.OPTIONS && KnownSettings.isBooleanOption(name)
+                    row.form() == ValueForm.OPTIONS && KnownSettings.isBooleanOption(row, name)
                             ? Optional.of(defaultWords(row.defaultOfOption(name)))
                             : Optional.empty();
             if (!from.equals(to)) {

@@ -88,6 +88,8 @@ class MarkRulesTest {
                     GUEST $ net0: e1000,firewall=1 $ net0: e1000 $ protection
                     GUEST $ cores: 1~net0: e1000,firewall=1 $ cores: 1 $ ''
                     GUEST $ scsi0: a:vm-100-disk-0 $ scsi0: a:vm-100-disk-0,backup=no $ protection
+                    datacenter.cfg $ token-policy: require-expiry=1 $ keyboard: de $ protection
+                    datacenter.cfg $ keyboard: de $ token-policy: require-expiry=1 $ ''
                     GUEST $ cipassword: a $ cipassword: b $ secret
                     firewall/cluster.fw $ [OPTIONS]~enable: 1 $ [OPTIONS]~enable: 0 $ protection
                     firewall/cluster.fw $ [OPTIONS]~enable: 1 $ '' $ protection

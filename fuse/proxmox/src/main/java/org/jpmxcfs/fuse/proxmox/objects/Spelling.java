@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.proxmox.objects;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -77,24 +76,24 @@ final class Spelling {
     /** A save of a guest rewrites less than that of any other file. */
     private static String ofOptions(ObjectKind kind, SettingRow row, String value) {
         if (!kind.isGuest() || row.is(Trait.SORTED)) {
-            return options(value, row::isDefaultKey);
+            return options(row, value);
         }
         return row.is(Trait.DISK) || row.is(Trait.DEVICE)
                 ? Stream.of(value.split(",", -1))
-                        .map(Spelling::withBit)
+                        .map(option -> withBit(row, option))
                         .collect(Collectors.joining(","))
                 : value;
     }
 
-    private static String withBit(String option) {
+    private static String withBit(SettingRow row, String option) {
         String[] parts = option.split("=", 2);
-        return parts.length == 2 && KnownSettings.isBooleanOption(parts[0])
+        return parts.length == 2 && KnownSettings.isBooleanOption(row, parts[0])
                 ? parts[0] + "=" + bit(parts[1])
                 : option;
     }
 
     /** The default option without its key, then the others by key. */
-    private static String options(String value, Predicate<String> isDefaultKey) {
+    private static String options(SettingRow row, String value) {
         for (String option : value.split(",", -1)) {
             if (!OPTION.matcher(option).matches()) {
                 return value;
@@ -102,8 +101,8 @@ final class Spelling {
         }
         Map<String, String> byKey = new TreeMap<>();
         for (Field option : PropertyString.fields(value)) {
-            String key = isDefaultKey.test(option.name()) ? "" : option.name();
-            String text = (key.isEmpty() ? "" : key + "=") + valueOf(option);
+            String key = row.isDefaultKey(option.name()) ? "" : option.name();
+            String text = (key.isEmpty() ? "" : key + "=") + valueOf(row, option);
             if (byKey.put(key, text) != null) {
                 return value;
             }
@@ -111,11 +110,13 @@ final class Spelling {
         return String.join(",", byKey.values());
     }
 
-    private static String valueOf(Field option) {
+    private static String valueOf(SettingRow row, Field option) {
         if (option.name().equals("size")) {
             return size(option.value());
         }
-        return KnownSettings.isBooleanOption(option.name()) ? bit(option.value()) : option.value();
+        return KnownSettings.isBooleanOption(row, option.name())
+                ? bit(option.value())
+                : option.value();
     }
 
     private static String bit(String word) {

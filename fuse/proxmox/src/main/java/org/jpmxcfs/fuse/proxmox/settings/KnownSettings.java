@@ -123,9 +123,10 @@ public final class KnownSettings {
         return Optional.ofNullable(SettingTable.DEFAULTS.get(kind.label() + " " + setting));
     }
 
-    /** Whether an option inside a value is a boolean. */
-    public static boolean isBooleanOption(String key) {
-        return BOOLEAN_OPTIONS.contains(key);
+    /** Whether an option inside the value of a setting is a boolean. */
+    public static boolean isBooleanOption(SettingRow row, String key) {
+        return BOOLEAN_OPTIONS.contains(key)
+                || BOOLEAN_OPTIONS.contains(row.name().concat(",").concat(key));
     }
 
     /** The options of a disk that describe its volume, and that nobody chooses. */

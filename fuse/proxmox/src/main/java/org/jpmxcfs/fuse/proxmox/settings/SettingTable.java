@@ -191,7 +191,7 @@ final class SettingTable {
             registered-tags             tags             tab
             replication                 options:type     tab
             tag-style                   options          tab
-            token-policy                options          all
+            token-policy                options          all     weak=unset
             u2f                         options          tab
             user-tag-access             options          tab
             webauthn                    options          tab
@@ -273,6 +273,7 @@ final class SettingTable {
             rate                        text             all     decimal
             remove_job                  text             tab
             schedule                    text             all
+            skip-freeze-fs              boolean          all
             target                      text             all     -> node else remove-section
             source                      text             all     -> node else remove-place
 
@@ -322,6 +323,7 @@ final class SettingTable {
             zstd                        text             tab     integer
 
             [storage]
+            authsupported               text             tab
             base                        text             tab     availability -> storage in volume-id
             blocksize                   text             tab
             bwlimit                     text             all     adjustable
@@ -419,6 +421,7 @@ final class SettingTable {
             reversedns                  text             tab     -> dns-server
             route                       lines            tab
             rt-import                   text             tab
+            secondary-controllers       line-set         tab     -> controller else remove-place
             tag                         text             all     place integer
             vlan-protocol               text             tab     place
             vrf-vxlan                   text             tab     integer
@@ -441,6 +444,7 @@ final class SettingTable {
 
             [sdn-controller]
             asn                         text             tab     place integer
+            bgp-mode                    text             tab
             bgp-multipath-as-path-relax boolean          tab
             ebgp                        boolean          tab
             ebgp-multihop               text             tab     integer
@@ -450,7 +454,11 @@ final class SettingTable {
             isis-net                    text             tab
             loopback                    text             tab
             node                        text             all     place -> node else remove-section
+            nodes                       set              all     availability -> node else remove-section
+            peer-group-name             text             tab
             peers                       text             all     place
+            route-map-in                text             tab
+            route-map-out               text             tab
 
             [ipam]
             fingerprint                 text             tab
@@ -462,6 +470,7 @@ final class SettingTable {
             fingerprint                 text             tab
             key                         text             secret
             reversemaskv6               text             tab     integer
+            reversev6mask               text             tab     integer
             ttl                         text             tab     integer
             url                         text             tab     mask=url-path place
 
@@ -574,7 +583,10 @@ final class SettingTable {
             map                         lines            tab     place -> node in option:node else remove-section
             """;
 
-    /** The options inside values that are booleans, in whichever setting. */
+    /**
+     * The options inside values that are booleans: in whichever setting, or only in the one that
+     * stands before a comma.
+     */
     static final String BOOLEAN_OPTIONS =
             """
             acl allow-extension-on-regenerate allow-subdomains backup base64 case-sensitive
@@ -582,8 +594,9 @@ final class SettingTable {
             enabled enforce expose-acl expose-xattr firewall foldersharing force_rw_sys freeze-fs
             freeze-fs-on-backup fstrim_cloned_disks fuse ha-auto-rebalance ha-rebalance-on-start
             hidden host-managed host-tunnel iothread keep-all keepattrs keyctl legacy-igd link_down
-            mknod nesting pcie pre-enrolled-keys quota replicate require-expiry
-            require-privilege-separation ro rombar scsiblock shared snapshot ssd unique usb3 x-vga
+            mknod nesting on-volume-remove,discard pcie pre-enrolled-keys quota replicate
+            require-expiry require-privilege-separation ro rombar scsiblock shared snapshot ssd
+            sync-time-on-resume unique usb3 x-vga
             """;
 
     /** The options that describe the content of a volume: enrolled certificates, and its size. */

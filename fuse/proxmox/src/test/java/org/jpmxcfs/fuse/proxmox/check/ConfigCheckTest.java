@@ -604,6 +604,22 @@ class ConfigCheckTest {
     }
 
     @Test
+    void shouldFindAMissingNodeOfAControllerAndAMissingSecondaryController() {
+        Map<String, String> texts =
+                Map.of(
+                        "sdn/zones.cfg",
+                        "evpn: one\n\tsecondary-controllers kept\n\tsecondary-controllers gone\n",
+                        "sdn/controllers.cfg",
+                        "evpn: kept\n\tasn 65000\n\tnodes lost\n");
+
+        List<String> found = found(FindingCode.DANGLING_REFERENCE, texts);
+
+        assertEquals(2, found.size(), found.toString());
+        assertTrue(found.toString().contains("names controller gone"), found.toString());
+        assertTrue(found.toString().contains("names node lost"), found.toString());
+    }
+
+    @Test
     void shouldKnowAnExternalNodeOfAFabricAndThePoolAboveANestedOne() {
         Map<String, String> texts =
                 Map.of(

@@ -41,6 +41,7 @@ class SpellingTest {
                     datacenter.cfg ^ next-id: unique=yes,enforce=on ^ next-id: enforce=1,unique=1
                     datacenter.cfg ^ token-policy: require-expiry=on,max-lifetime=9 ^ token-policy: max-lifetime=9,require-expiry=1
                     storage.cfg ^ dir: a1~ disable~ content iso,backup ^ dir: a1~ content backup,iso~ disable 1
+                    storage.cfg ^ lvm: a1~ on-volume-remove discard=on ^ lvm: a1~ on-volume-remove discard=1
                     jobs.cfg ^ vzdump: j~ fleecing storage=s,enabled=yes ^ vzdump: j~ fleecing 1,storage=s
                     notifications.cfg ^ matcher: m~ target b~ target a~ disable 1 ^ matcher: m~ disable true~ target a~ target b
                     user.cfg ^ acl::vms//100/:a@pve:R1 ^ acl:0:/vms/100:a@pve:R1:
