@@ -16,8 +16,12 @@ public final class TreePaths {
 
     private static final String NODES = "nodes/";
 
-    /** A private key or a keyring of Ceph, or a copy of one, such as {@code .pve-ssl.key.swp}. */
-    private static final Pattern KEY = Pattern.compile("\\.key(ring)?(?![A-Za-z0-9])");
+    /**
+     * A private key, also of PKCS#12 or PuTTY, a keyring of Ceph, or a copy of one, such as {@code
+     * .pve-ssl.key.swp}. Proxmox names the key of encrypted backups {@code STORAGE.enc}.
+     */
+    private static final Pattern KEY =
+            Pattern.compile("\\.(?:(?:key(?:ring)?|(?i:pfx|p12|ppk))(?![A-Za-z0-9])|enc$)");
 
     private TreePaths() {}
 

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.SecretSettings.ScannedLine;
 import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -73,17 +74,16 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
                     pathAfter,
                     after == null ? null : Names.toBytes(mask + (isChanged ? CHANGED : "") + '\n'));
         }
-        Set<String> old = new HashSet<>();
-        linesOf(before).forEach(line -> old.add(SecretSettings.withoutEnd(line)));
+        List<ScannedLine> linesBefore = linesOf(before);
+        Set<String> old = linesBefore.stream().map(ScannedLine::text).collect(Collectors.toSet());
         Set<String> oldMasked =
-                old.stream().map(SecretSettings::masked).collect(Collectors.toSet());
+                linesBefore.stream().map(ScannedLine::masked).collect(Collectors.toSet());
         StringBuilder text = new StringBuilder();
-        for (String ended : linesOf(after)) {
-            String line = SecretSettings.withoutEnd(ended);
-            String masked = SecretSettings.masked(line);
+        for (ScannedLine line : linesOf(after)) {
+            String masked = line.masked();
             text.append(masked)
-                    .append(!old.contains(line) && oldMasked.contains(masked) ? CHANGED : "")
-                    .append(ended, line.length(), ended.length());
+                    .append(!old.contains(line.text()) && oldMasked.contains(masked) ? CHANGED : "")
+                    .append(line.end());
         }
         return new FileDifference(
                 pathBefore,
@@ -92,7 +92,7 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
                 after == null ? null : Names.toBytes(text.toString()));
     }
 
-    private static List<String> linesOf(byte[] content) {
+    private static List<ScannedLine> linesOf(byte[] content) {
         return content == null ? List.of() : SecretSettings.lines(Names.ofBytes(content));
     }
 

@@ -19,8 +19,8 @@ import org.jpmxcfs.log.model.Names;
  *
  * <p>The row of a setting in {@link KnownSettings} decides. Plugins and scripts choose their own
  * names, so any other setting, and an option inside a value, is secret if its name contains a word
- * such as "pass" or "key". The password in a URL and a private key are secret, too. All lines of a
- * private key count as one {@link #lines line}.
+ * such as "pass" or "key". The password in a URL, the hash of a password, a private key, and {@link
+ * LabelledSecrets what a label in a note announces} are secret, too.
  *
  * <p>Lines are recognized by their form and not by the path of their file, because temporary files
  * and an administrator's copies hold the same secrets. The text of a file has one character for
@@ -41,6 +41,22 @@ public final class SecretSettings {
                     "key(?:board|ring|stone)|(?:ssh|cert|pub|public[_-])key|passthr|bypass"
                             + "|^.*(?:file|path)$");
 
+    /**
+     * An inner part of a dotted name that is no secret word itself. It names an object, as in
+     * {@code traefik.http.routers.keycloak.rule}.
+     */
+    private static final Pattern OBJECT_IN_NAME =
+            Pattern.compile(
+                    "(?<![^.])[^.]++(?<!(?:passw(?:or)?d|%s)s?)\\."
+                            .formatted(String.join("|", SECRET_WORDS)));
+
+    /** The settings of a route map. Their option "key" says what is matched or set. */
+    private static final Pattern OF_ROUTE_MAP = Pattern.compile("match|set|exit-action");
+
+    /** Their values as strings of JSON, in the running configuration of SDN. */
+    private static final Pattern ROUTE_MAP_STRING =
+            Pattern.compile("\"key=[a-z][a-z6-]*+(?:,value=|\")");
+
     private static final Pattern FLAG = Pattern.compile("0|1|on|off|yes|no|true|false");
 
     /** Corosync's settings named "token" are times. */
@@ -52,6 +68,7 @@ public final class SecretSettings {
                     "variable", part("(?<label>[\\w.-]+=)?+(?<secret>.+)"),
                     // The marks "x" and "x!TYPE" only say that priv/tfa.cfg has a user's keys.
                     "keys", part("(?<label>)(?!x(?:!|$))(?<secret>.+)"),
+                    "no-path", part("(?<label>)(?![=\"]?[/$~]|1$|\\S*\\.keyring$)(?<secret>.+)"),
                     "proxy-password", part("(?<label>)(?:\\w+://)?[^:/@]*:(?!//)(?<secret>.+)@"),
                     "url-path", part("(?<label>)(?:\\w+://[^/?]*+[/?]?)?+(?<secret>.+)"),
                     "header", part("(?<label>name=[^,]*,value=)?+(?<secret>.+)"));
@@ -87,7 +104,7 @@ public final class SecretSettings {
     private static final Pattern OPTION =
             Pattern.compile(
                     "(?<![\\w.-])(?=(?<name>[\\w.-]++))"
-                            + "(?:[\\w.-]++(?:=|: |%3A |\":)\\s*+|--?[\\w.-]++ \\s*+(?!-))");
+                            + "(?:[\\w.-]++(?:=|: |%3A |[\"'](?::|%3A))\\s*+|--?[\\w.-]++ \\s*+(?!-))");
 
     /** A secret may contain commas and spaces, so it ends only where the next option begins. */
     private static final Pattern NEXT_OPTION =
@@ -102,19 +119,44 @@ public final class SecretSettings {
     private static final Pattern URL_PASSWORD =
             Pattern.compile("//[^:%/@\\s]*+(?::|%3A|%)(?<secret>[^/\\s]+)@");
 
-    private static final String KEY_START = "-----BEGIN";
+    /** A name only tells secrets apart, and a line may repeat it for each of its options. */
+    private static final int NAME_CHARS_MAX = 200;
+
+    /** A hash as crypt(3) and htpasswd write it. Its method stays, so that its mask is found. */
+    private static final Pattern HASH =
+            Pattern.compile(
+                    "\\$(?:[1567y]|2[abxy]|gy|apr1|argon2(?:id|i|d))\\${1,2}+(?<secret>"
+                            + Pattern.quote(MASK)
+                            + "|(?:[A-Za-z\\d./+=,]{1,90}+\\${1,2}+){1,3}+[A-Za-z\\d./+]{22,}+)");
+
+    private static final String PEM_START = "-----BEGIN";
+    private static final String PUTTY_START = "Private-Lines";
 
     /**
-     * A private key in PEM, also in a note or a JSON string. The secret is its mask, or ends with
-     * the closing line, or is what remains of a key that was cut off.
+     * A private key in PEM or PuTTY's format, also in a note or a JSON string. The secret is its
+     * mask, or ends with the closing line, or is what remains of a key that was cut off.
      */
     private static final Pattern PRIVATE_KEY =
             Pattern.compile(
-                    KEY_START
-                            + "[\\w ]{1,30}PRIVATE KEY(?: BLOCK)?-----(?<secret>"
+                    "(?:-----BEGIN[\\w ]{1,30}PRIVATE KEY(?: BLOCK)?-----|Private-Lines(?::|%3A) \\d++)"
+                            + "(?<secret>"
                             + Pattern.quote(MASK)
-                            + "|(?s:(?!-----BEGIN).)*?-----END[\\w ]*+-----"
+                            + "|(?s:(?!-----BEGIN|Private-Lines).)*?"
+                            + "(?:-----END[\\w ]*+-----|Private-MAC(?::|%3A) \\w++)"
                             + "|(?:[#\\s]*+[\\w+/=%\\\\]{20,}+)++)");
+
+    /** A key file of Proxmox Backup Server is JSON with this field, even without a passphrase. */
+    private static final String BACKUP_KEY_FIELD = "\"kdf\"";
+
+    private static final Pattern BACKUP_KEY =
+            Pattern.compile(
+                    "\"data\"\\s*+(?::|%3A)\\s*+\"(?<secret>"
+                            + Pattern.quote(MASK)
+                            + "|[\\w+/=\\\\]{40,}+)");
+
+    /** What each {@link #hasKey key} contains, for a quick search. */
+    public static final List<String> KEY_WORDS =
+            List.of("PRIVATE KEY", PUTTY_START, BACKUP_KEY_FIELD);
 
     /**
      * The place of a secret in a line.
@@ -124,7 +166,37 @@ public final class SecretSettings {
      */
     public record Place(String name, int start, int end) {}
 
-    private SecretSettings() {}
+    /**
+     * A line of a text. It goes on to the end of a private key that begins in it.
+     *
+     * @param end a line feed, the zero of an editor's swap file, or nothing
+     * @param places its secrets, from left to right; a mask counts as a secret
+     */
+    public record ScannedLine(String text, String end, List<Place> places) {
+        /** The text, with {@link #MASK} in the place of each secret. */
+        public String masked() {
+            if (places.isEmpty()) {
+                return text;
+            }
+            StringBuilder masked = new StringBuilder();
+            int copied = 0;
+            for (Place place : places) {
+                masked.append(text, copied, place.start).append(MASK);
+                copied = place.end;
+            }
+            return masked.append(text, copied, text.length()).toString();
+        }
+    }
+
+    private static final SecretSettings EXACT = new SecretSettings(false);
+    private static final SecretSettings WIDE = new SecretSettings(true);
+
+    /** Whether the keys of route maps, and dotted names with any secret word, count as secret. */
+    private final boolean isWide;
+
+    private SecretSettings(boolean isWide) {
+        this.isWide = isWide;
+    }
 
     private static Pattern part(String form) {
         return Pattern.compile(form, Pattern.DOTALL);
@@ -137,12 +209,15 @@ public final class SecretSettings {
 
     /** The value of the setting {@code name}, with {@link #MASK} in the place of each secret. */
     public static String maskedValue(String name, String value) {
-        return withMasks(value, line -> inValue(name, line));
+        // A description has the lines that were commented out.
+        return name.equals("description")
+                ? masked(value)
+                : withMasks(read(value, line -> EXACT.inValue(name, line)));
     }
 
     /** The text of a file, with {@link #MASK} in the place of each secret. */
     public static String masked(String text) {
-        return withMasks(text, SecretSettings::placesIn);
+        return withMasks(lines(text));
     }
 
     /** The content of a file, with {@link #MASK} in the place of each secret. */
@@ -150,49 +225,70 @@ public final class SecretSettings {
         return Names.toBytes(masked(Names.ofBytes(content)));
     }
 
-    /** Whether a text holds a private key. A certificate and a public key are no secrets. */
-    public static boolean hasPrivateKey(String text) {
-        return text.contains(KEY_START) && PRIVATE_KEY.matcher(text).find();
+    /** Whether a text holds a key of any format. A certificate and a public key are no secrets. */
+    public static boolean hasKey(String text) {
+        return hasKeyOfLines(text)
+                || (text.contains(BACKUP_KEY_FIELD) && BACKUP_KEY.matcher(text).find());
     }
 
-    /** Whether a line of a file has a secret. */
+    /** Whether a text holds a private key in a format whose lines have no names. */
+    public static boolean hasKeyOfLines(String text) {
+        return mayHaveKeyOfLines(text) && PRIVATE_KEY.matcher(text).find();
+    }
+
+    private static boolean mayHaveKeyOfLines(String text) {
+        return text.contains(PEM_START) || text.contains(PUTTY_START);
+    }
+
+    /** Whether a line of a file has a secret, whatever stands around it. */
     public static boolean hasSecret(String line) {
-        return !placesIn(line).isEmpty();
+        return !EXACT.inLine(line).isEmpty();
     }
 
-    /**
-     * The lines of a text, each with its end. The swap file of an editor ends lines with zeros. A
-     * line goes on to the end of a private key that begins in it.
-     */
-    public static List<String> lines(String text) {
-        List<String> lines = new ArrayList<>();
+    /** The lines of a file. */
+    public static List<ScannedLine> lines(String text) {
+        return read(text, EXACT::inLine);
+    }
+
+    /** The same with further places, which are no secrets but have masks in older commits. */
+    public static List<ScannedLine> linesWithLookalikes(String text) {
+        return read(text, WIDE::inLine);
+    }
+
+    private static List<ScannedLine> read(
+            String text, Function<String, List<Place>> secretsOfLine) {
+        List<ScannedLine> lines = new ArrayList<>();
+        LabelledSecrets labelled = new LabelledSecrets();
+        boolean mayHaveBackupKey = text.contains(BACKUP_KEY_FIELD);
         Matcher key = PRIVATE_KEY.matcher(text);
-        boolean hasKey = text.contains(KEY_START) && key.find();
-        for (int start = 0, end; start < text.length(); start = end) {
-            end = endOfLine(text, start);
+        boolean hasKey = mayHaveKeyOfLines(text) && key.find();
+        for (int start = 0, next; start < text.length(); start = next) {
+            int end = endOfLine(text, start);
             for (; hasKey && key.start() < end; hasKey = key.find()) {
-                end = endOfLine(text, key.end());
+                end = key.end() > end ? endOfLine(text, key.end()) : end;
             }
-            end = Math.min(end + 1, text.length());
-            lines.add(text.substring(start, end));
+            next = Math.min(end + 1, text.length());
+            String line = text.substring(start, end);
+            List<Place> places = secretsOfLine.apply(line);
+            labelled.addAnnounced(line, text.substring(next, endOfLine(text, next)), places);
+            if (mayHaveBackupKey) {
+                addMatches("backup key", BACKUP_KEY, line, places);
+            }
+            lines.add(new ScannedLine(line, text.substring(end, next), disjoint(places)));
         }
         return lines;
     }
 
-    /** One of {@link #lines} without its end. */
-    public static String withoutEnd(String line) {
-        return line.endsWith("\n") || line.endsWith("\0")
-                ? line.substring(0, line.length() - 1)
-                : line;
-    }
-
-    /** The secrets in one line of a file, from left to right. A mask counts as a secret. */
-    public static List<Place> placesIn(String line) {
+    /** The secrets that a line of a file has by itself. They may overlap. */
+    private List<Place> inLine(String line) {
+        List<Place> places = new ArrayList<>();
         Matcher user = USER.matcher(line);
         if (user.lookingAt()) {
-            return Stream.of("comment", "keys").flatMap(field -> inField(user, field)).toList();
+            Stream.of("comment", "keys")
+                    .flatMap(field -> inField(user, field))
+                    .forEach(places::add);
+            return places;
         }
-        List<Place> places = new ArrayList<>();
         Matcher words = FIRST_WORDS.matcher(line);
         String name = words.lookingAt() ? words.group() : "";
         for (Pattern form : SETTINGS) {
@@ -202,26 +298,30 @@ public final class SecretSettings {
                 addSetting(name, line, setting.end(), places);
             }
         }
-        addOptions(name, line, places);
-        return disjoint(places);
+        addOptions(shortened(name), line, places);
+        return places;
     }
 
-    private static Stream<Place> inField(Matcher user, String field) {
-        String name = user.group("name") + " ";
+    private Stream<Place> inField(Matcher user, String field) {
+        String name = shortened(user.group("name")) + " ";
         int offset = user.start(field);
         return inValue(field, user.group(field)).stream()
                 .map(place ->
                         new Place(name + place.name, offset + place.start, offset + place.end));
     }
 
-    private static List<Place> inValue(String name, String value) {
+    private List<Place> inValue(String name, String value) {
         List<Place> places = new ArrayList<>();
         addSetting(name, value, 0, places);
-        addOptions(name, value, places);
-        return disjoint(places);
+        addOptions(shortened(name), value, places);
+        return places;
     }
 
-    private static void addSetting(String name, String line, int start, List<Place> places) {
+    private static String shortened(String name) {
+        return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
+    }
+
+    private void addSetting(String name, String line, int start, List<Place> places) {
         int end = withoutBlanks(line, start, line.length());
         Optional<SettingRow> row = KnownSettings.ofAnyKind(name);
         Optional<Pattern> part = row.flatMap(SettingRow::secretPart).map(PARTS::get);
@@ -238,7 +338,7 @@ public final class SecretSettings {
         }
     }
 
-    private static void addOptions(String setting, String line, List<Place> places) {
+    private void addOptions(String setting, String line, List<Place> places) {
         // The search for options is slow, and few lines need it.
         boolean mayHaveSecret = setting.equals("args") || hasSecretWord(line);
         Matcher option = OPTION.matcher(line);
@@ -246,7 +346,8 @@ public final class SecretSettings {
             String name = option.group("name");
             int start = option.end();
             from = start;
-            if (isSecretName(name) || (setting.equals("args") && OF_QEMU.matcher(name).matches())) {
+            if ((isSecretName(name) && !isOfRouteMap(setting, line, option))
+                    || (setting.equals("args") && OF_QEMU.matcher(name).matches())) {
                 Place place = optionValue(idBefore(line, option.start()) + name, line, start);
                 if (!isPlain(name, line.substring(place.start, place.end))) {
                     places.add(new Place(setting + " " + place.name, place.start, place.end));
@@ -254,15 +355,34 @@ public final class SecretSettings {
                 }
             }
         }
-        Matcher key = PRIVATE_KEY.matcher(line);
-        for (boolean mayHaveKey = line.contains(KEY_START); mayHaveKey && key.find(); ) {
-            places.add(new Place("private key", key.start("secret"), key.end("secret")));
+        if (mayHaveKeyOfLines(line)) {
+            addMatches("private key", PRIVATE_KEY, line, places);
         }
-        Matcher url = URL_PASSWORD.matcher(line);
-        int slashes = line.indexOf("//");
-        for (boolean isFound = slashes >= 0 && url.find(slashes); isFound; isFound = url.find()) {
-            places.add(new Place(setting + " //", url.start("secret"), url.end("secret")));
+        if (line.contains("//")) {
+            addMatches(setting + " //", URL_PASSWORD, line, places);
         }
+        if (line.contains("$")) {
+            addMatches(setting + " $", HASH, line, places);
+        }
+        if (mayHaveSecret) {
+            LabelledSecrets.addInLine(line, places);
+        }
+    }
+
+    private static void addMatches(String name, Pattern form, String line, List<Place> places) {
+        for (Matcher found = form.matcher(line); found.find(); ) {
+            places.add(new Place(name, found.start("secret"), found.end("secret")));
+        }
+    }
+
+    private boolean isOfRouteMap(String setting, String line, Matcher option) {
+        return !isWide
+                && option.group().equals("key=")
+                && (OF_ROUTE_MAP.matcher(setting).matches()
+                        || ROUTE_MAP_STRING
+                                .matcher(line)
+                                .region(Math.max(0, option.start() - 1), line.length())
+                                .lookingAt());
     }
 
     private static Place optionValue(String name, String line, int start) {
@@ -283,13 +403,16 @@ public final class SecretSettings {
         return id.find() ? id.group() + " " : "";
     }
 
-    private static boolean isSecretName(String name) {
-        return hasSecretWord(name)
-                && hasSecretWord(EXCEPTION.matcher(name.toLowerCase(Locale.ROOT)).replaceAll(" "))
+    private boolean isSecretName(String name) {
+        if (!hasSecretWord(name)) {
+            return false;
+        }
+        String words = EXCEPTION.matcher(name.toLowerCase(Locale.ROOT)).replaceAll(" ");
+        return hasSecretWord(isWide ? words : OBJECT_IN_NAME.matcher(words).replaceAll(""))
                 && KnownSettings.ofAnyKind(name).map(SettingRow::hasSecret).orElse(true);
     }
 
-    private static boolean hasSecretWord(String text) {
+    static boolean hasSecretWord(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         for (String word : SECRET_WORDS) {
             if (lower.contains(word)) {
@@ -300,14 +423,14 @@ public final class SecretSettings {
     }
 
     /** Whether a value is no secret although its name suggests one. */
-    private static boolean isPlain(String name, String value) {
+    static boolean isPlain(String name, String value) {
         return value.isEmpty()
                 || value.equals("=") // the padding of Base64, as at the end of a certificate
                 || FLAG.matcher(value).matches()
                 || (name.startsWith("token") && MILLIS.matcher(value).matches());
     }
 
-    private static int withoutBlanks(String line, int start, int limit) {
+    static int withoutBlanks(String line, int start, int limit) {
         int end = limit;
         while (end > start && line.charAt(end - 1) <= ' ') {
             end--;
@@ -332,16 +455,9 @@ public final class SecretSettings {
         return joined;
     }
 
-    private static String withMasks(String text, Function<String, List<Place>> secretsOfLine) {
+    private static String withMasks(List<ScannedLine> lines) {
         StringBuilder masked = new StringBuilder();
-        for (String line : lines(text)) {
-            int copied = 0;
-            for (Place place : secretsOfLine.apply(withoutEnd(line))) {
-                masked.append(line, copied, place.start).append(MASK);
-                copied = place.end;
-            }
-            masked.append(line, copied, line.length());
-        }
+        lines.forEach(line -> masked.append(line.masked()).append(line.end));
         return masked.toString();
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,11 @@ class SecretSettingsTest {
                 "\turl https://chat.example.org?SECRET",
                 "\theader name=Authorization,value=SECRET",
                 "\tbody SECRET",
+                "\tkeyring SECRET",
+                "\tset password=SECRET",
+                "\toptions key=SECRET",
+                "db.password.prod=SECRET",
+                "shop.api_keys.first = SECRET",
                 "\tserver https://anna:SECRET@example.org/api",
                 "args: -spice port=1,password=SECRET -object secret,id=a,data=SECRET,format=raw",
                 "args: -drive file=iscsi://anna%SECRET@example.org/iqn/1",
@@ -82,6 +88,20 @@ class SecretSettingsTest {
                 "  token: 3000",
                 "\tkeyring = /etc/pve/priv/$cluster.$name.keyring",
                 "\tpassword_file /root/nas",
+                "\tkeyring /etc/pve/priv/ceph/pool.keyring",
+                "\tset key=weight,value=7",
+                "\tmatch value=7,key=tag",
+                "\texit-action key=on-match-next",
+                "{\"set\":[\"key=weight,value=7\",\"key=ip6-next-hop-prefer-global\"]}",
+                "scsi0: secret:vm-100-disk-0,size=8G",
+                "update VM 100: -scsi1 token:32",
+                "role:ResetPassword:User.Modify:",
+                "acl:1:/pool/secret:anna@pve!pwd:ResetPassword:",
+                "echo \"Password:\"",
+                "cp $5$6 $1$dir/a",
+                "lsblk | grep secret | sort",
+                "# check the password\nfi",
+                "if password:\n    return",
                 "\turl https://chat.example.org/",
                 "\tissuer-url https://sso.example.org:8443/realms/pve?login=a@b",
                 "# Keycloak and its database",
@@ -108,6 +128,18 @@ class SecretSettingsTest {
 
         assertEquals("device pdu apc password=********** plug=2", masked.replaceAll("[\"']", ""));
         assertEquals("\tapikey **********", SecretSettings.masked("\tapikey " + secret));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$5$", "$6$", "$y$", "$2b$", "$apr1$", "$argon2id$"})
+    void shouldMaskTheHashOfAPassword(String method) {
+        String masked = "anna:" + method + "**********:\n";
+
+        for (String parameters : List.of("salt$", "rounds=9000$salt$", "10$")) {
+            String hash = method + parameters + "MadeUp/MadeUp.MadeUp0123";
+            assertEquals(masked, SecretSettings.masked("anna:" + hash + ":\n"));
+        }
+        assertTrue(SecretSettings.hasSecret(masked));
     }
 
     @Test

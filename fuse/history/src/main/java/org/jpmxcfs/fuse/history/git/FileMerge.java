@@ -30,8 +30,7 @@ public record FileMerge(byte[] content, Optional<String> conflict) {
 
     static FileMerge of(Git git, String path, byte[] base, byte[] ours, byte[] theirs)
             throws IOException {
-        // A secret that was committed once, and that they have masked since, is no change of
-        // theirs.
+        // What they have masked or unmasked since the base is no change of theirs.
         byte[] common = MaskedSecrets.maskedAsIn(theirs, base, base);
         byte[] own = MaskedSecrets.maskedAsIn(theirs, base, ours);
         if (Arrays.equals(common, own) || Arrays.equals(own, theirs)) {

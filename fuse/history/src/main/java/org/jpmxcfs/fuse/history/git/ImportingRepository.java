@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.Secrets;
 import org.jpmxcfs.log.util.Polling;
 
@@ -99,8 +100,9 @@ public final class ImportingRepository {
 
     /** The secret files in its newest commit. */
     public List<String> secrets() throws IOException {
+        String anyWord = String.join("|", SecretSettings.KEY_WORDS);
         List<String> withKeys =
-                Git.pathsIn(git.ask("grep", "-z", "-l", "PRIVATE KEY", GitStream.MAIN));
+                Git.pathsIn(git.ask("grep", "-z", "-l", "-E", anyWord, GitStream.MAIN));
         List<String> secrets = new ArrayList<>();
         for (String path :
                 Git.pathsIn(git.ask("ls-tree", "-r", "-z", "--name-only", GitStream.MAIN))) {

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.git;
 
+import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.groupingBy;
 import static org.jpmxcfs.fuse.proxmox.SecretSettings.MASK;
 
@@ -14,6 +15,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.SecretSettings.Place;
+import org.jpmxcfs.fuse.proxmox.SecretSettings.ScannedLine;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Names;
 
@@ -23,16 +26,25 @@ public final class MaskedSecrets {
     private static final Pattern WHOLE_MASK =
             Pattern.compile(Pattern.quote(MASK) + "(?:[,;&\\s].*)?", Pattern.DOTALL);
 
+    /** A mask that is no part of a longer row of stars. */
+    private static final Pattern SINGLE_MASK =
+            Pattern.compile("(?<!\\*)" + Pattern.quote(MASK) + "(?!\\*)");
+
     /**
-     * A secret or a mask in a file.
+     * A secret or a mask in a file. Lines can be huge and have many secrets, so they are interned,
+     * and never copied into a key.
      *
-     * @param name with that of its section
+     * @param name with those of its sections
      * @param maskedLine the line that has it
      * @param offset its index in the file
      */
-    private record Secret(String name, String maskedLine, int offset, String text) {
-        String withName() {
-            return name + '\n' + text;
+    private record Secret(List<String> name, String maskedLine, int offset, String text) {
+        List<Object> withName() {
+            return List.of(name, text);
+        }
+
+        List<Object> inLine() {
+            return List.of(name, maskedLine);
         }
     }
 
@@ -47,23 +59,36 @@ public final class MaskedSecrets {
         return !Arrays.equals(masked(content), content);
     }
 
-    /** A content without those secrets of an earlier version that a later one does not show. */
+    /** Whether another version may have other masks, which git would take for edits. */
+    static boolean hasSecretOrMask(byte[] content) {
+        return content != null && (Names.ofBytes(content).contains(MASK) || hasSecret(content));
+    }
+
+    /**
+     * A content with the masks of a later version: without those secrets of an earlier version that
+     * the later one does not show, and with the values that it shows because they are no secrets.
+     */
     static byte[] maskedAsIn(byte[] later, byte[] earlier, byte[] content) {
-        if (later == null || content == null || !hasSecret(earlier)) {
+        if (later == null || content == null) {
             return content;
         }
-        Set<String> hidden = new HashSet<>();
+        String shown = Names.ofBytes(later);
+        String text = withLookalikes(Names.ofBytes(content), shown);
+        if (!hasSecret(earlier)) {
+            return Names.toBytes(text);
+        }
+        Set<List<Object>> hidden = new HashSet<>();
         secretsIn(Names.ofBytes(earlier)).forEach(secret -> hidden.add(secret.withName()));
-        secretsIn(Names.ofBytes(later)).forEach(secret -> hidden.remove(secret.withName()));
-        StringBuilder text = new StringBuilder(Names.ofBytes(content));
-        List<Secret> secrets = secretsIn(text.toString());
-        for (int i = secrets.size() - 1; i >= 0; i--) {
-            Secret secret = secrets.get(i);
+        secretsIn(shown).forEach(secret -> hidden.remove(secret.withName()));
+        StringBuilder masked = new StringBuilder();
+        int copied = 0;
+        for (Secret secret : secretsIn(text)) {
             if (hidden.contains(secret.withName())) {
-                text.replace(secret.offset, secret.offset + secret.text.length(), MASK);
+                masked.append(text, copied, secret.offset).append(MASK);
+                copied = secret.offset + secret.text.length();
             }
         }
-        return Names.toBytes(text.toString());
+        return Names.toBytes(masked.append(text, copied, text.length()).toString());
     }
 
     /**
@@ -71,21 +96,46 @@ public final class MaskedSecrets {
      * secret, or more than one, could be meant.
      */
     public static byte[] filled(byte[] content, byte[] present) {
-        String text = Names.ofBytes(content);
-        if (!text.contains(MASK)) {
+        if (!Names.ofBytes(content).contains(MASK)) {
             return content;
         } else if (Arrays.equals(content, masked(present))) {
             return present;
         }
-        List<Secret> masks =
-                secretsIn(text).stream()
-                        .filter(secret -> WHOLE_MASK.matcher(secret.text).matches())
-                        .toList();
+        String text = withLookalikes(Names.ofBytes(content), Names.ofBytes(present));
+        List<Secret> masks = masksAmong(secretsIn(text));
         List<Secret> known = secretsIn(Names.ofBytes(present));
-        Map<Secret, Secret> meant = new HashMap<>();
         // Lines that are all there and unedited stay as they are, also if they share a name.
-        match(masks, known, one -> one.name + '\n' + one.maskedLine, Integer.MAX_VALUE, meant);
-        match(masks, known, Secret::name, 1, meant);
+        Map<Secret, Secret> meant = pairs(masks, known, Secret::inLine, Integer.MAX_VALUE);
+        meant.putAll(pairs(masks, known, Secret::name, 1));
+        return Names.toBytes(withValues(text, masks, meant));
+    }
+
+    /** Fills the masks that an older commit has for values that are no secrets. */
+    private static String withLookalikes(String text, String present) {
+        if (!text.contains(MASK)) {
+            return text;
+        }
+        List<Secret> masks = masksAmong(placesIn(SecretSettings.linesWithLookalikes(text)));
+        List<Secret> known =
+                placesIn(SecretSettings.linesWithLookalikes(SecretSettings.masked(present)));
+        Map<Secret, Secret> meant = pairs(masks, known, Secret::inLine, Integer.MAX_VALUE);
+        // The lines of a route map share a name, so an edited one is the one that is left over.
+        Set<Secret> taken = new HashSet<>(meant.values());
+        meant.putAll(
+                pairs(
+                        masks.stream().filter(not(meant::containsKey)).toList(),
+                        known.stream().filter(not(taken::contains)).toList(),
+                        Secret::name,
+                        1));
+        meant.values().removeIf(value -> value.text.startsWith(MASK));
+        return withValues(text, masks, meant);
+    }
+
+    private static List<Secret> masksAmong(List<Secret> secrets) {
+        return secrets.stream().filter(one -> WHOLE_MASK.matcher(one.text).matches()).toList();
+    }
+
+    private static String withValues(String text, List<Secret> masks, Map<Secret, Secret> meant) {
         StringBuilder filled = new StringBuilder();
         int copied = 0;
         for (Secret mask : masks) {
@@ -94,17 +144,14 @@ public final class MaskedSecrets {
                 copied = mask.offset + MASK.length();
             }
         }
-        return Names.toBytes(filled.append(text, copied, text.length()).toString());
+        return filled.append(text, copied, text.length()).toString();
     }
 
     /** Pairs masks and secrets that have the same key, if both sides have equally many. */
-    private static void match(
-            List<Secret> masks,
-            List<Secret> known,
-            Function<Secret, String> key,
-            int countMax,
-            Map<Secret, Secret> meant) {
-        Map<String, List<Secret>> secrets = known.stream().collect(groupingBy(key));
+    private static Map<Secret, Secret> pairs(
+            List<Secret> masks, List<Secret> known, Function<Secret, Object> key, int countMax) {
+        Map<Secret, Secret> meant = new HashMap<>();
+        Map<Object, List<Secret>> secrets = known.stream().collect(groupingBy(key));
         for (List<Secret> group : masks.stream().collect(groupingBy(key)).values()) {
             List<Secret> same = secrets.getOrDefault(key.apply(group.getFirst()), List.of());
             if (same.size() == group.size() && same.size() <= countMax) {
@@ -113,60 +160,67 @@ public final class MaskedSecrets {
                 }
             }
         }
+        return meant;
     }
 
-    /** The number of the first line that has a mask and is not in the present file. */
+    /**
+     * The number of the first line that has a mask and is not in the present file.
+     *
+     * <p>Stars may decorate a comment or a script, but no setting of Proxmox, whatever its name.
+     * Where the present file has secrets, an edit may have separated a mask from its label.
+     */
     public static OptionalInt unfilledLine(String path, byte[] content, byte[] present) {
-        Set<String> known = present == null ? Set.of() : Set.copyOf(lines(present));
-        List<String> lines = lines(content);
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i);
-            if (line.contains(MASK) && !known.contains(line) && hasMask(path, line)) {
-                return OptionalInt.of(i + 1);
+        String before = present == null ? "" : Names.ofBytes(present);
+        Set<String> known = Set.copyOf(List.of(before.split("\n", -1)));
+        boolean hasSecrets = !placesIn(SecretSettings.linesWithLookalikes(before)).isEmpty();
+        boolean hasObjects = ObjectFile.hasObjects(path);
+        int number = 1;
+        for (ScannedLine line : SecretSettings.linesWithLookalikes(Names.ofBytes(content))) {
+            String text = line.text();
+            if (text.contains(MASK)
+                    && !known.contains(text)
+                    && ((hasObjects && !text.contains("#"))
+                            || (hasSecrets && SINGLE_MASK.matcher(text).find())
+                            || line.places().stream()
+                                    .anyMatch(place -> valueAt(place, line).contains(MASK)))) {
+                return OptionalInt.of(number);
             }
+            number += (int) (text + line.end()).chars().filter(one -> one == '\n').count();
         }
         return OptionalInt.empty();
     }
 
-    /** Stars may decorate a comment or a script, but no setting of Proxmox, whatever its name. */
-    private static boolean hasMask(String path, String line) {
-        return (ObjectFile.hasObjects(path) && !line.contains("#"))
-                || secretsIn(line).stream().anyMatch(secret -> secret.text.contains(MASK));
+    private static List<Secret> secretsIn(String text) {
+        return placesIn(SecretSettings.lines(text));
     }
 
-    private static List<Secret> secretsIn(String text) {
+    private static List<Secret> placesIn(List<ScannedLine> lines) {
         List<Secret> found = new ArrayList<>();
         String bracketed = ""; // a snapshot, or a section of Ceph
         String header = "";
         int offset = 0;
-        for (String ended : SecretSettings.lines(text)) {
-            String line = SecretSettings.withoutEnd(ended);
-            boolean isProperty = line.matches("(?s)#?\\s.*");
-            List<SecretSettings.Place> places = SecretSettings.placesIn(line);
-            if (!places.isEmpty()) {
-                String section = bracketed + '\n' + (isProperty ? header : "") + '\n';
-                String masked = SecretSettings.masked(line);
-                for (SecretSettings.Place place : places) {
-                    String secret = line.substring(place.start(), place.end());
+        for (ScannedLine line : lines) {
+            String text = line.text();
+            boolean isProperty = text.matches("(?s)#?\\s.*");
+            if (!line.places().isEmpty()) {
+                String masked = line.masked().intern();
+                for (Place place : line.places()) {
+                    List<String> name = List.of(bracketed, isProperty ? header : "", place.name());
                     found.add(
-                            new Secret(
-                                    section + place.name(),
-                                    masked,
-                                    offset + place.start(),
-                                    secret));
+                            new Secret(name, masked, offset + place.start(), valueAt(place, line)));
                 }
-            } else if (line.startsWith("[")) {
-                bracketed = line.strip();
+            } else if (text.startsWith("[")) {
+                bracketed = text.strip().intern();
                 header = "";
-            } else if (!isProperty && !line.isBlank() && !line.startsWith("#")) {
-                header = line.replaceAll("\\s", "");
+            } else if (!isProperty && !text.isBlank() && !text.startsWith("#")) {
+                header = text.replaceAll("\\s", "").intern();
             }
-            offset += ended.length();
+            offset += text.length() + line.end().length();
         }
         return found;
     }
 
-    private static List<String> lines(byte[] content) {
-        return List.of(Names.ofBytes(content).split("\n", -1));
+    private static String valueAt(Place place, ScannedLine line) {
+        return line.text().substring(place.start(), place.end());
     }
 }

@@ -67,7 +67,7 @@ final class PreparedMerge implements AutoCloseable {
         }
     }
 
-    /** Of the files that the branch may have changed, those with objects or committed secrets. */
+    /** Of the files that the branch may have changed, those with objects, secrets or masks. */
     private Set<String> edited(GitCheckout checkout) throws IOException {
         Set<String> changed = new TreeSet<>(base.keySet());
         changed.addAll(
@@ -84,7 +84,7 @@ final class PreparedMerge implements AutoCloseable {
         Set<String> edited = new TreeSet<>();
         for (String path : changed) {
             if (ObjectFile.hasObjects(path)
-                    || MaskedSecrets.hasSecret(checkout.commonOfBranch(path))) {
+                    || MaskedSecrets.hasSecretOrMask(checkout.commonOfBranch(path))) {
                 edited.add(path);
             }
         }

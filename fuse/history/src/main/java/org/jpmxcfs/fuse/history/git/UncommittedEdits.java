@@ -47,7 +47,8 @@ final class UncommittedEdits {
             byte[] content = checkout.working(path);
             boolean isOtherKind =
                     content == null && Files.exists(checkout.file(path), LinkOption.NOFOLLOW_LINKS);
-            if (!isOtherKind && (ObjectFile.hasObjects(path) || MaskedSecrets.hasSecret(content))) {
+            if (!isOtherKind
+                    && (ObjectFile.hasObjects(path) || MaskedSecrets.hasSecretOrMask(content))) {
                 bases.put(path, checkout.committed(path));
                 contents.put(path, content);
             }

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import static java.util.stream.Collectors.toSet;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.SecretSettings.ScannedLine;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.Irreplaceable;
@@ -346,13 +349,13 @@ final class ChangeUndo {
 
     /** The view has no contents of files without settings, so the table cannot know this. */
     private static boolean gainsSecret(String path, Draft before, Draft after) throws IOException {
-        Set<String> present = Set.copyOf(lines(before, path));
+        Set<String> present = lines(before, path).stream().map(ScannedLine::text).collect(toSet());
         return lines(after, path).stream()
-                .anyMatch(line -> !present.contains(line) && SecretSettings.hasSecret(line));
+                .anyMatch(line -> !present.contains(line.text()) && !line.places().isEmpty());
     }
 
-    private static List<String> lines(Draft draft, String path) throws IOException {
-        return draft.content(path).map(Names::ofBytes).orElse("").lines().toList();
+    private static List<ScannedLine> lines(Draft draft, String path) throws IOException {
+        return SecretSettings.lines(draft.content(path).map(Names::ofBytes).orElse(""));
     }
 
     /** Refuses a change for which nothing was planned, unless it is out of effect. */

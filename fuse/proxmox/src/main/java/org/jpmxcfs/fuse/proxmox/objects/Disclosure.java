@@ -88,10 +88,7 @@ public enum Disclosure {
                     : ValueForm.LINES.join(
                             ValueForm.LINES.items(value).stream().map(MASKED_LINES::get).toList());
         }
-        // A description has the lines that were commented out.
-        return setting.equals(ConfigObject.DESCRIPTION)
-                ? SecretSettings.masked(value)
-                : SecretSettings.maskedValue(setting, value);
+        return SecretSettings.maskedValue(setting, value);
     }
 
     /** A change as it may be shown. A hidden value that has changed has two equal masks. */

@@ -24,7 +24,7 @@ public final class Secrets {
         return TreePaths.isSecret(path)
                 || (content != null
                         && !ObjectFile.hasObjects(path)
-                        && SecretSettings.hasPrivateKey(Names.ofBytes(content)));
+                        && SecretSettings.hasKey(Names.ofBytes(content)));
     }
 
     /** A content without its secrets. A secret file is a single mask. */

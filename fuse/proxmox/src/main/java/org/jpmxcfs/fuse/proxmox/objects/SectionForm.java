@@ -32,7 +32,7 @@ final class SectionForm extends BlockForm {
     public ParsedLines read(List<String> lines) {
         ParsedLines parsed = super.read(lines);
         parsed.isOnlyLines |= kind == ObjectKind.SECTION && !isPlain(parsed);
-        parsed.isOnlyLines |= SecretSettings.hasPrivateKey(String.join("\n", lines));
+        parsed.isOnlyLines |= SecretSettings.hasKeyOfLines(String.join("\n", lines));
         return parsed;
     }
 

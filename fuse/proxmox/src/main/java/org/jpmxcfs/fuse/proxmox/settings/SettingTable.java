@@ -346,6 +346,7 @@ final class SettingTable {
             fuse                        boolean          tab
             is_mountpoint               text             tab     availability
             iscsiprovider               text             tab
+            keyring                     text             shell   mask=no-path
             krbd                        boolean          tab
             lio_tpg                     text             tab
             managed-multipath           boolean          tab

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.proxmox.objects;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +19,13 @@ class SecretsTest {
     private static final String CERTIFICATE = pem("CERTIFICATE");
     private static final String KEY = pem("PRIVATE KEY");
 
+    private static final String PUTTY_KEY =
+            "PuTTY-User-Key-File-3: ssh-ed25519\nPublic-Lines: 1\nAAAA\nPrivate-Lines: 2\n"
+                    + BODY
+                    + "Private-MAC: MadeUp\n";
+    private static final String BACKUP_KEY =
+            "{\n  \"kdf\": null,\n  \"data\": \"" + "MadeUp/".repeat(6) + "A=\"\n}\n";
+
     private static String pem(String label) {
         return "-----BEGIN " + label + "-----\n" + BODY + "-----END " + label + "-----\n";
     }
@@ -25,6 +33,10 @@ class SecretsTest {
     static List<String> keys() {
         return List.of(
                 KEY,
+                PUTTY_KEY,
+                PUTTY_KEY.replace("\n", "\r\n"),
+                BACKUP_KEY,
+                BACKUP_KEY.replaceAll("\\s", ""),
                 pem("RSA PRIVATE KEY"),
                 pem("OPENSSH PRIVATE KEY"),
                 pem("PGP PRIVATE KEY BLOCK"),
@@ -40,6 +52,25 @@ class SecretsTest {
     void shouldTakeAFileWithAPrivateKeyForSecretWhateverItsName(String text) {
         assertTrue(Secrets.isSecretFile("nodes/a/site.pem", Names.toBytes(text)));
         assertEquals("**********\n", masked("readme", text));
+    }
+
+    @ParameterizedTest
+    @MethodSource("keys")
+    void shouldMaskAKeyOfEachFormatInNotes(String key) {
+        String text = key.lines().map(line -> "#" + Escapes.encode(line) + "\n").collect(joining());
+        String masked = masked(GUEST, text + "cores: 2\n");
+
+        assertTrue(masked.endsWith("\ncores: 2\n"), masked);
+        assertEquals(masked, masked(GUEST, masked));
+        assertEquals(key.contains(CERTIFICATE), masked.contains("MadeUp/"), masked);
+        assertEquals(key.contains(CERTIFICATE), shownObjects(GUEST, text).contains("MadeUp/"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"site.pfx", "SITE.PFX", "a/site.p12.bak", "anna.ppk", "nas.enc"})
+    void shouldTakeAKeyFileForSecretByItsName(String path) {
+        assertEquals("**********\n", masked(path, "any"));
+        assertEquals("any", masked(path.replace('.', '-'), "any"));
     }
 
     @Test

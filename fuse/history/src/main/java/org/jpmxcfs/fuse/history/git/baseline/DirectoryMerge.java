@@ -125,7 +125,9 @@ public final class DirectoryMerge {
             }
         }
         return ConfigVersion.isSameFile(path, content, common)
-                || (content != null && Arrays.equals(SecretSettings.masked(content), common));
+                || (content != null
+                        && common != null
+                        && Arrays.equals(MaskedSecrets.filled(common, content), content));
     }
 
     private void noteUnknownNames() throws IOException {

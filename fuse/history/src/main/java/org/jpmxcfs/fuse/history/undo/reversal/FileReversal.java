@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.undo.reversal;
 
 import static java.util.stream.Collectors.joining;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -201,16 +202,27 @@ public final class FileReversal {
             boolean isSecret =
                     Stream.of(file.before(), file.after(), file.present())
                             .anyMatch(it -> Secrets.isSecretFile(file.path(), it.orElseThrow()));
-            String named = isSecret ? "" : " (" + shown(merge) + ")";
+            String named = isSecret ? "" : " (" + shown(merge, file) + ")";
             throw new ConflictException(path + " was changed again in the same lines" + named);
         }
         return Reversal.of(Optional.of(Names.toBytes(String.join("", merge.lines()))));
     }
 
-    private static String shown(LineMerge merge) {
+    /** Only its file tells whether a line has a secret, such as a row of a table. */
+    private static String shown(LineMerge merge, Versions file) {
+        Map<String, String> masked = new HashMap<>();
+        for (Optional<byte[]> version : List.of(file.before(), file.after(), file.present())) {
+            for (SecretSettings.ScannedLine line :
+                    SecretSettings.lines(Names.ofBytes(version.orElseThrow()))) {
+                if (!line.places().isEmpty()) {
+                    line.text().lines().forEach(part -> masked.put(part.strip(), line.masked()));
+                }
+            }
+        }
         return merge.conflicts().stream()
                 .limit(CONFLICTS_NAMED)
-                .map(line -> ProxmoxText.printable(SecretSettings.masked(line).strip()))
+                .map(line -> masked.getOrDefault(line.strip(), SecretSettings.masked(line)))
+                .map(line -> ProxmoxText.printable(line.strip()))
                 .collect(joining(" | "));
     }
 

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.git.baseline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,11 +11,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a checkout keeps from git and from other users. */
 @Tag("slow")
@@ -24,6 +28,11 @@ class CheckoutSecretsTest {
     private static final String CERTIFICATE =
             KEY.replace("PRIVATE KEY", "CERTIFICATE").replace("MadeUp", "Public");
     private static final String GUEST = "nodes/a/qemu-server/100.conf";
+    private static final String NOTES =
+            "#**Password%3A** MadeUp1\n#routers.keycloak.rule=sso\ncipassword: MadeUp2\ncores: 1\n";
+    private static final String ROUTES = "sdn/route-maps.cfg";
+    private static final String ROUTE_MAP =
+            "route-map-entry: up_1\n\taction permit\n\tset key=tag,value=5\n\tset key=weight,value=7\n";
 
     @TempDir private Path root;
     private StoredNode node;
@@ -87,6 +96,80 @@ class CheckoutSecretsTest {
 
         assertEquals(notes + "cores: 2\nname: shop\n", Clone.textOn(node, GUEST));
         assertFalse(clone.git("log", "--all", "--patch").contains("MadeUp"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldMergeEditsOfACheckoutWithOlderMasks(boolean isCommitted) throws IOException {
+        pullWithOlderMasks();
+        clone.write(GUEST, clone.read(GUEST).replace("cores: 1", "cores: 2"));
+        clone.write(ROUTES, clone.read(ROUTES).replace("value=5", "value=6"));
+        if (isCommitted) {
+            clone.git("commit", "--quiet", "--all", "--message=Edit");
+        }
+
+        assertEquals(Set.of(), clone.pull());
+
+        assertEquals(ROUTE_MAP.replace("value=5", "value=6"), clone.read(ROUTES));
+        assertEquals(
+                NOTES.replaceAll("MadeUp\\d", "**********").replace("cores: 1", "cores: 2"),
+                clone.read(GUEST));
+        assertEquals(Set.of(GUEST, ROUTES), clone.apply(GUEST, ROUTES));
+        assertEquals(NOTES.replace("cores: 1", "cores: 2"), Clone.textOn(node, GUEST));
+        assertEquals(ROUTE_MAP.replace("value=5", "value=6"), Clone.textOn(node, ROUTES));
+    }
+
+    @Test
+    void shouldApplyACheckoutWithOlderMasksBeforeItsNextPull() throws IOException {
+        pullWithOlderMasks();
+        assertEquals(Map.of(), clone.sides());
+        clone.write(GUEST, clone.read(GUEST).replace("cores: 1", "cores: 2"));
+        clone.write(ROUTES, clone.read(ROUTES).replace("value=5", "value=6"));
+
+        assertEquals(Set.of(GUEST, ROUTES), clone.apply(GUEST, ROUTES));
+
+        assertEquals(NOTES.replace("cores: 1", "cores: 2"), Clone.textOn(node, GUEST));
+        assertEquals(ROUTE_MAP.replace("value=5", "value=6"), Clone.textOn(node, ROUTES));
+        assertEquals(Set.of(), clone.pull());
+        assertEquals(Clone.textOn(node, ROUTES), clone.read(ROUTES));
+        assertFalse(clone.read(GUEST).contains("MadeUp"));
+        assertEquals(Map.of(), clone.sides());
+    }
+
+    @Test
+    void shouldSeeAnotherKeyInARouteMap() throws IOException {
+        Clone.save(node, ROUTES, ROUTE_MAP);
+        clone.pull();
+
+        Clone.save(node, ROUTES, ROUTE_MAP.replace("tag", "metric"));
+
+        assertEquals(Map.of(ROUTES, "tree"), clone.sides());
+    }
+
+    @Test
+    void shouldKeepThePasswordsInATableAndWriteNoMaskThatHasLostItsLabel() throws IOException {
+        String table = "#| User | Password |\n#|--|--|\n#| a | MadeUp1 |\n#| b | MadeUp2 |\n";
+        Clone.save(node, GUEST, table + "cores: 1\n");
+        clone.pull();
+        String pulled = clone.read(GUEST);
+
+        clone.write(GUEST, pulled.replace("Password", "Login"));
+        assertThrows(UserException.class, () -> clone.apply(GUEST));
+        clone.write(GUEST, pulled.replaceFirst("#\\| a .*\n", ""));
+        clone.apply(GUEST);
+
+        assertEquals(
+                table.replace("#| a | MadeUp1 |\n", "") + "cores: 1\n", Clone.textOn(node, GUEST));
+    }
+
+    /** Its commit has the password of the notes, and masks for what is no secret. */
+    private void pullWithOlderMasks() throws IOException {
+        Clone.save(node, GUEST, NOTES);
+        Clone.save(node, ROUTES, ROUTE_MAP);
+        clone.pullMasking(
+                text -> text.replaceAll("(?<=key=|rule=)\\w+|MadeUp2", "**********"),
+                GUEST,
+                ROUTES);
     }
 
     @Test

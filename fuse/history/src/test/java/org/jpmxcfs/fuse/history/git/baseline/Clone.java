@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -98,12 +99,17 @@ final class Clone {
 
     /** Pulls as a version did that knew no secret in these files. */
     void pullUnmasked(String... paths) throws IOException {
+        pullMasking(UnaryOperator.identity(), paths);
+    }
+
+    /** Pulls as a version did that had other masks for these files. */
+    void pullMasking(UnaryOperator<String> masks, String... paths) throws IOException {
         pull();
         String message = git("log", "-1", "--format=%B");
         String date = git("log", "-1", "--format=%ad", "--date=raw");
         git("reset", "--quiet", "--hard", "HEAD^");
         for (String path : paths) {
-            write(path, textOn(node, path));
+            write(path, masks.apply(textOn(node, path)));
             git("add", path);
         }
         gitAt(date, "commit", "--quiet", "--date=" + date, "--message=" + message);

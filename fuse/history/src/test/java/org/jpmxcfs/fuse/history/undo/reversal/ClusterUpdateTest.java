@@ -68,6 +68,7 @@ class ClusterUpdateTest {
                     an unknown type of line; user.cfg; quota:a:5:|; quota:a:5:|pool:p::::|
                     an unknown list; sdn/subnets.cfg; |; subnet: z-10.0.0.0-8|>vnet v|>later a|>later b|
                     a secret; jobs.cfg; vzdump: j|; vzdump: j|>password x|
+                    a secret in a comment; jobs.cfg; vzdump: j|; vzdump: j|>comment **Password:** x|
                     an id that is no part of a route; jobs.cfg; vzdump: ../a|; |
                     a removed resource; ha/resources.cfg; vm: 100|; |
                     another VNet; sdn/subnets.cfg; subnet: z-10.0.0.0-8|>vnet v|; subnet: z-10.0.0.0-8|>vnet w|

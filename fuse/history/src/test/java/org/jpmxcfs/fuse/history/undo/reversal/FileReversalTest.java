@@ -196,6 +196,9 @@ class FileReversalTest {
         assertEquals(
                 "notes was changed again in the same lines (password=**********)",
                 refusal("notes", "password=a|", "password=b|", "password=c|").getMessage());
+        assertEquals(
+                "notes was changed again in the same lines (**********)",
+                refusal("notes", "Password:|a|", "Password:|b|", "Password:|c|").getMessage());
     }
 
     @Test

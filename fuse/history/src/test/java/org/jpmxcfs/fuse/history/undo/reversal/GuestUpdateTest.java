@@ -35,6 +35,14 @@ class GuestUpdateTest {
                 update.parameters(_ -> true));
     }
 
+    @ParameterizedTest
+    @CsvSource({"#**Password%3A** made-up", "#Shop|#Password%3Amade-up", "#token%3Amade-up"})
+    void shouldSendNoNotesWithASecret(String notes) {
+        GuestUpdate update = new GuestUpdate(PATH, guest("cores: 1|"), guest(notes + "|cores: 2|"));
+
+        assertEquals(List.of(Map.of("cores", "2")), update.parameters(_ -> true));
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             delimiter = '!',
