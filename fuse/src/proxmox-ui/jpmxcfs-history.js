@@ -1313,7 +1313,7 @@
     return {
       xtype: "grid",
       itemId: ITEM_ID,
-      title: "History",
+      title: type === "node" ? "Change History" : "History", // a node has Proxmox's History of its updates
       iconCls: "fa fa-clock-o",
       bufferedRenderer: false,
       store: { fields: ["number", "changeName", "time", "user", "node", "object", "action", "summary", "settings"] },

@@ -134,7 +134,7 @@ Object.assign(window, {
   Ext: {
     state: {
       Manager: {
-        get: () => ({ dc: { "Sys.Audit": 1 }, nodes: {} }),
+        get: () => ({ dc: { "Sys.Audit": 1 }, nodes: window.nodeRights ?? {} }),
         getProvider: () => ({ set: (name, { value }) => log(`state: ${name}=${value}`) }),
       },
     },

@@ -38,6 +38,9 @@
     for (const selected of [{ type: "lxc" }, { id: "root" }, { type: "node" }, { type: "storage" }, undefined]) {
       log(panel(selected).ids.join(" "));
     }
+    window.nodeRights = { "Sys.Audit": 1 };
+    const titles = ["lxc", "node"].map((type) => panel({ type }).savedItems["jpmxcfs-history"].title);
+    log(titles.join(", "));
   });
   const starting = Array(9).fill({ status: 429, message: "starting" });
   await step("open, while the history starts", [...starting, page(7, undoable)], () => {
