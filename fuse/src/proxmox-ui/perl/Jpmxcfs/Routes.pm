@@ -24,6 +24,9 @@ my $STALE_SECONDS = 180;
 # A value of 'older' above this names a version of the tree, at which another node continues the list.
 my $VERSION_MARK = 1 << 52;
 
+# One of them lets a user read the permissions on a guest. Sys.Audit on /access does that for all guests.
+my @TO_GRANT_ON_GUEST = qw(VM.Allocate Permissions.Modify);
+
 sub optional {
     my ($type, $description, %limits) = @_;
     return { type => $type, description => $description, optional => 1, %limits };
@@ -130,16 +133,6 @@ sub require_configuration {
         "Proxmox on $node cannot read your privileges from pmxcfs; see 'jpmxcfs health' there");
 }
 
-# Without VM.Config.Options, Proxmox refuses the whole configuration of a container that has an environment.
-# pmxcfs is asked for all guests: the query for one guest fails if its configuration is empty.
-sub refused_guests {
-    my $environment = PVE::RPCEnvironment::get();
-    my $name = $environment->get_user();
-    my $found = PVE::Cluster::get_guest_config_properties(['lxc.environment.runtime']);
-    return map { 0 + $_ }
-        grep { !defined $environment->permissions($name, "/vms/$_")->{'VM.Config.Options'} } keys %$found;
-}
-
 # The users whom Proxmox lists without a privilege on all groups.
 sub readable_users {
     my $environment = PVE::RPCEnvironment::get();
@@ -149,15 +142,20 @@ sub readable_users {
 }
 
 # The user of this request, with all privileges on the datacenter, its nodes, and further paths: only the daemon knows
-# which of them it needs. Guests may be thousands, so each has only the privilege to read it.
+# which of them it needs. Guests may be thousands, so each has only the privileges to read it and its permissions.
 sub user_with {
     my (@paths) = @_;
     my $environment = PVE::RPCEnvironment::get();
     my $name = $environment->get_user();
+    my @to_grant = defined $environment->permissions($name, '/access')->{'Sys.Audit'} ? () : @TO_GRANT_ON_GUEST;
     my %privileges;
     for my $path ('/', (map { "/nodes/$_" } @{ PVE::Cluster::get_nodelist() }), @paths) {
         my $granted = $environment->permissions($name, $path);
-        $privileges{$path} = [grep { $path !~ m{\A/vms/} || $_ eq 'VM.Audit' } keys %$granted];
+        $privileges{$path} = [keys %$granted];
+        if ($path =~ m{\A/vms/}) {
+            my $to_grant = first { defined $granted->{$_} } @to_grant;
+            $privileges{$path} = [grep { defined $granted->{$_} } 'VM.Audit', $to_grant // ()];
+        }
     }
     return { name => $name, privileges => \%privileges };
 }
@@ -167,15 +165,12 @@ sub user_for_guest {
     if (none { $_ eq "/vms/$guest" } all_guests()) {
         Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, "there is no guest $guest");
     }
-    if (any { $_ == $guest } refused_guests()) {
-        Jpmxcfs::Daemon::fail(403, "Permission check failed (/vms/$guest, VM.Config.Options)");
-    }
     return user_with("/vms/$guest", @paths);
 }
 
 sub user_for_guests {
     my (@paths) = @_;
-    return { %{ user_with(all_guests(), @paths) }, refusedGuests => [refused_guests()] };
+    return user_with(all_guests(), @paths);
 }
 
 # No guest has the id 0: it shows what all guests inherit, and so stands for the destroyed ones.

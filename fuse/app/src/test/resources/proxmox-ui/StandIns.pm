@@ -1,7 +1,6 @@
 package StandIns;
 
 # As little of Proxmox as the tab's modules call. The cluster has node1, node2 and node3, which is offline.
-# The container 200 has an environment, and the configuration of the guest 101 is empty.
 
 use strict;
 use warnings;
@@ -29,12 +28,6 @@ sub PVE::Cluster::get_node_kv { return { $_[0] =~ /periods/ ? %PERIODS : %ANNOUN
 sub PVE::Cluster::broadcast_node_kv { return defined $_[1] && warn "announced $_[0]\n" }
 sub PVE::APIServer::Utils::read_proxy_config { return {} }
 
-sub PVE::Cluster::get_guest_config_properties {
-    my (undef, $guest) = @_;
-    return { 200 => {} } if ($guest // 200) == 200;
-    return $guest == 100 ? {} : die "ipcc_send_rec[13] failed\n";
-}
-
 sub PVE::Cluster::get_members {
     return { (map { ($_ => { online => 1 }) } 'node1', @MORE_ONLINE), node2 => { online => 1, ip => '2' } };
 }
@@ -49,10 +42,10 @@ sub PVE::RESTHandler::register_method {
     return $ROUTES{ $route->{name} // $class } = $route;
 }
 
-# Carol may audit the guest 100 and the storage nas, without passing that on to what is below them. With a role, she
-# has its privileges everywhere.
+# Carol may audit the guest 100 and the storage nas, and allocate the guest 200, without passing that on to what is
+# below them. With a role, she has its privileges everywhere.
 my @NAMED = qw(/ /storage/nas /storage/other /vms/101);
-my %GRANTED = ('/vms/100' => 'VM.Audit', '/storage/nas' => 'Datastore.Audit');
+my %GRANTED = ('/vms/100' => 'VM.Audit', '/vms/200' => 'VM.Allocate', '/storage/nas' => 'Datastore.Audit');
 sub PVE::RPCEnvironment::get { return bless {}, 'PVE::RPCEnvironment' }
 sub PVE::RPCEnvironment::get_client_ip { return $CLIENT }
 sub PVE::RPCEnvironment::get_user { return 'carol@pve' }

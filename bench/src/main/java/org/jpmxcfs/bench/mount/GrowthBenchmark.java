@@ -118,8 +118,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
             throws IOException, InterruptedException {
         cluster.changePermission(0);
         Set<String> audit = Set.of("Sys.Audit");
-        TabUser auditor =
-                new TabUser("root@pam", Map.of("/", audit, "/*", audit), Set.of(), Set.of());
+        TabUser auditor = new TabUser("root@pam", Map.of("/", audit, "/*", audit), Set.of());
         TabRequests.PlanWholeUndo request =
                 new TabRequests.PlanWholeUndo(auditor, node.daemon.appliedIndex(), false);
         node.run(0, "history", "-n", "1", node.data);

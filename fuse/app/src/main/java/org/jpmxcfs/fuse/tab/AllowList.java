@@ -157,14 +157,24 @@ final class AllowList {
         return privileges.mayRead(key);
     }
 
+    /**
+     * The same for an object as it has been since an entry. The privileges on a guest count only if
+     * that guest had its id by then.
+     */
+    boolean mayRead(ObjectKey key, long index) throws IOException {
+        return privileges.mayRead(key)
+                || (privileges.mayReadThroughGuest(key)
+                        && guests.presentSince(key.guest().orElseThrow(), index).isPresent());
+    }
+
     /** Whether the user may know that a file has changed, without its content. */
-    private boolean allowsNameOf(ChangedFile file) {
+    private boolean allowsNameOf(ChangedFile file) throws IOException {
         String path = file.path();
         if (path.equals(SDN_APPLIED)) {
             return privileges.mayReadSdn("/sdn");
         }
         if (FileFamily.ROUTING.has(path)) {
-            return user.hasThroughout("/sdn", "SDN.Audit");
+            return user.readsSdnThroughout("/sdn");
         }
         if (FileFamily.MAPPINGS.has(path)) {
             return user.auditsAllMappings() && hasNoKnownObjects(file);
@@ -176,7 +186,7 @@ final class AllowList {
             return user.auditsDatacenter() || user.auditsNode(nodeIn(path));
         }
         if (FileFamily.DATACENTER.has(path)) {
-            return user.auditsDatacenter();
+            return user.auditsDatacenter() && objectsOf(file).isEmpty();
         }
         return FileFamily.BY_OBJECT.has(path) && hasNoKnownObjects(file) && user.auditsEverything();
     }
@@ -242,14 +252,11 @@ final class AllowList {
 
     /** Whether the user may know that the file of a guest has changed. */
     private boolean allowsGuestOf(ChangedFile file) throws IOException {
-        if (file.guest().isEmpty() || (auditsAllGuests && user.refusedGuests().isEmpty())) {
+        if (file.guest().isEmpty() || auditsAllGuests) {
             return auditsAllGuests;
         }
         GuestLife guest = guests.of(file.guest().get());
-        long id = guest.path().id();
-        return auditsAllGuests
-                ? guest.isDestroyed() || !user.refusedGuests().contains(id)
-                : !guest.isDestroyed() && user.auditsGuest(id);
+        return !guest.isDestroyed() && user.auditsGuest(guest.path().id());
     }
 
     private List<ObjectChange> objectsOf(ChangedFile file) throws IOException {
@@ -353,7 +360,7 @@ final class AllowList {
     private boolean allows(ObjectKey key, ChangedFile file) throws IOException {
         return (key.kind().isGuest() || key.kind() == ObjectKind.GUEST_FIREWALL)
                 ? auditsAllGuests || file.guest().isPresent()
-                : privileges.mayRead(key);
+                : mayRead(key, file.indexBefore());
     }
 
     private static List<ObjectChange> withoutEarlierValues(List<ObjectChange> objects) {

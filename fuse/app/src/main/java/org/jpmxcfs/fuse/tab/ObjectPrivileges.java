@@ -18,8 +18,8 @@ final class ObjectPrivileges {
     private static final String SYS_AUDIT = "Sys.Audit";
     private static final String USER_MODIFY = "User.Modify";
     private static final String GROUP_ALLOCATE = "Group.Allocate";
-    private static final String DATASTORE_ALLOCATE = "Datastore.Allocate";
     private static final String MAPPING_AUDIT = "Mapping.Audit";
+    private static final String MAPPING_MODIFY = "Mapping.Modify";
     private static final String GROUPS = "/access/groups";
     private static final String ZONES = "/sdn/zones";
 
@@ -65,7 +65,7 @@ final class ObjectPrivileges {
                             "/storage/" + name,
                             "Datastore.Audit",
                             "Datastore.AllocateSpace",
-                            DATASTORE_ALLOCATE);
+                            "Datastore.Allocate");
             case REALM -> user.hasAny("/access/realm", SYS_AUDIT, "Realm.Allocate");
             case ZONE -> mayReadSdn(ZONES + '/' + name);
             case VNET, VNET_FIREWALL -> mayReadVnet(Optional.of(name));
@@ -73,16 +73,27 @@ final class ObjectPrivileges {
             case SDN_CONTROLLER -> mayReadSdn("/sdn/controllers/" + name);
             case IPAM -> mayReadSdn("/sdn/ipams/" + name);
             case SDN_DNS -> mayReadSdn("/sdn/dns/" + name);
-            case NOTIFICATION -> user.hasAny("/mapping/notifications", MAPPING_AUDIT);
+            case NOTIFICATION ->
+                    user.hasAny("/mapping/notifications", MAPPING_AUDIT, MAPPING_MODIFY);
             case PCI_MAPPING -> mayReadMapping("pci/" + name);
             case USB_MAPPING -> mayReadMapping("usb/" + name);
             case DIRECTORY_MAPPING -> mayReadMapping("dir/" + name);
+            case CPU_MODEL -> mayReadMapping("cpu/" + name);
+            default -> false;
+        };
+    }
+
+    /** Whether the privileges on the guest that has an id now let the user read an object of it. */
+    boolean mayReadThroughGuest(ObjectKey key) {
+        return switch (key.kind()) {
+            case REPLICATION -> key.guest().stream().anyMatch(user::auditsGuest);
+            case PERMISSION -> key.guest().stream().anyMatch(user::grantsOnGuest);
             default -> false;
         };
     }
 
     private boolean mayReadMapping(String path) {
-        return user.hasAny("/mapping/" + path, MAPPING_AUDIT, "Mapping.Use", "Mapping.Modify");
+        return user.hasAny("/mapping/" + path, MAPPING_AUDIT, "Mapping.Use", MAPPING_MODIFY);
     }
 
     private boolean mayReadUser(String name) {
@@ -92,9 +103,8 @@ final class ObjectPrivileges {
     /** Never for a guest: the permission may be that of an earlier guest with the same id. */
     private boolean mayGrantOn(String path) {
         return !path.startsWith("/vms/")
-                && (user.hasAny(path, "Permissions.Modify")
-                        || (path.startsWith("/storage/") && user.hasAny(path, DATASTORE_ALLOCATE))
-                        || (path.startsWith("/pool/") && user.hasAny(path, "Pool.Allocate")));
+                && UndoNeed.toGrantOn(path).privileges().stream()
+                        .anyMatch(privilege -> user.hasAny(path, privilege));
     }
 
     /** A removed vnet or subnet has no path, and needs the privilege in all zones. */
@@ -103,7 +113,7 @@ final class ObjectPrivileges {
                 vnet.isEmpty() ? vnet : parentOf(new ObjectKey(ObjectKind.VNET, vnet.get()));
         return zone.isPresent()
                 ? mayReadSdn(ZONES + '/' + zone.get() + '/' + vnet.orElseThrow())
-                : user.hasThroughout(ZONES, "SDN.Audit");
+                : user.readsSdnThroughout(ZONES);
     }
 
     boolean mayReadSdn(String path) {

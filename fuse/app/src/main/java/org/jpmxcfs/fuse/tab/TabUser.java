@@ -12,13 +12,8 @@ import java.util.stream.Stream;
  * @param privileges by path, with inheritance and pools applied. {@code PATH/*} has those that the
  *     paths below {@code PATH} inherit; without it, a path that is left out has none.
  * @param users the users whom this one may read: itself, and the members of groups that it audits
- * @param refusedGuests containers whose configuration Proxmox refuses in spite of {@code VM.Audit}
  */
-public record TabUser(
-        String name,
-        Map<String, Set<String>> privileges,
-        Set<String> users,
-        Set<Long> refusedGuests) {
+public record TabUser(String name, Map<String, Set<String>> privileges, Set<String> users) {
     private static final String INHERITED = "/*";
     private static final String GUESTS = "/vms/";
 
@@ -32,7 +27,6 @@ public record TabUser(
         name = Objects.requireNonNullElse(name, "");
         privileges = Objects.requireNonNullElse(privileges, Map.of());
         users = Objects.requireNonNullElse(users, Set.of());
-        refusedGuests = Objects.requireNonNullElse(refusedGuests, Set.of());
     }
 
     boolean isRoot() {
@@ -45,7 +39,11 @@ public record TabUser(
     }
 
     boolean auditsGuest(long id) {
-        return has(GUESTS + id, VM_AUDIT) && !refusedGuests.contains(id);
+        return has(GUESTS + id, VM_AUDIT);
+    }
+
+    boolean grantsOnGuest(long id) {
+        return has(GUESTS + id, "Permissions.Modify") || has(GUESTS + id, "VM.Allocate");
     }
 
     /** Whether guests inherit the privilege, and none is an exception. */
@@ -75,6 +73,10 @@ public record TabUser(
 
     boolean auditsAllMappings() {
         return hasThroughout("/mapping", "Mapping.Audit");
+    }
+
+    boolean readsSdnThroughout(String root) {
+        return hasThroughout(root, "SDN.Audit") || hasThroughout(root, "SDN.Allocate");
     }
 
     /** Whether Proxmox's cluster log shows this user what others did. */

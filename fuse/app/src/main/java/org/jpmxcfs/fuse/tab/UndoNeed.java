@@ -25,20 +25,26 @@ public record UndoNeed(String setting, String path, boolean orBelow, List<String
      */
     private record GuestRule(String settings, String parts) {}
 
+    /** Other settings need one of the privileges that open the route of the configuration. */
     private static final List<GuestRule> OF_VM =
             List.of(
-                    new GuestRule("cores|sockets|vcpus|cpu(limit|units)?|numa\\d*", "CPU"),
-                    new GuestRule("memory|balloon|shares", "Memory"),
+                    new GuestRule("cores|smp|sockets|vcpus|cpu(limit|units)?|numa\\d*", "CPU"),
+                    new GuestRule("allow-ksm|balloon|memory|shares", "Memory"),
                     new GuestRule("net\\d+", "Network"),
                     new GuestRule("(ide|sata|scsi|virtio)\\d+", "Disk CDROM"),
-                    new GuestRule("boot|bootdisk|efidisk0|tpmstate0", "Disk"),
-                    new GuestRule("acpi|hotplug|kvm|machine|scsihw|smbios1|tablet|vga", "HWType"),
                     new GuestRule(
-                            "ci[a-z]+|ipconfig\\d+|nameserver|searchdomain|sshkeys",
-                            "Cloudinit Network"),
+                            "boot|bootdisk|vmstatestorage|(efidisk|tpmstate|virtiofs)\\d+", "Disk"),
                     new GuestRule(
-                            "agent|bios|description|name|onboot|ostype|protection|startup",
-                            "Options"));
+                            "acpi|hotplug|kvm|machine|scsihw|tablet|vga|watchdog"
+                                    + "|(audio|hostpci|rng|serial|smbios|usb)\\d+",
+                            "HWType"),
+                    new GuestRule("nameserver|searchdomain", "Cloudinit Network"),
+                    new GuestRule("ci[a-z]+|ipconfig\\d+|sshkeys", "Cloudinit"),
+                    new GuestRule(
+                            "agent|autostart|bios|description|keyboard|localtime|migrate_(downtime|speed)"
+                                    + "|name|onboot|ostype|protection|reboot|startdate|startup|tags|tdf",
+                            "Options"),
+                    new GuestRule(".*", "Options CPU Memory Disk CDROM Network HWType Cloudinit"));
 
     private static final List<GuestRule> OF_CONTAINER =
             List.of(
@@ -46,20 +52,18 @@ public record UndoNeed(String setting, String path, boolean orBelow, List<String
                     new GuestRule("memory|swap", "Memory"),
                     new GuestRule("net\\d+|hostname|nameserver|searchdomain", "Network"),
                     new GuestRule("rootfs|mp\\d+", "Disk"),
-                    new GuestRule("description|onboot|protection|startup", "Options"));
-
-    /** The route of a guest's configuration requires one of these. */
-    private static final String ANY_PART = "Options CPU Memory Disk CDROM Network HWType Cloudinit";
+                    new GuestRule("features", "Options CPU Memory Disk Network"),
+                    new GuestRule(".*", "Options"));
 
     /** What it takes to set back one setting of a guest. */
     static UndoNeed ofGuest(ObjectKey guest, String setting) {
+        List<GuestRule> rules = guest.kind() == ObjectKind.VM ? OF_VM : OF_CONTAINER;
         String parts =
-                (guest.kind() == ObjectKind.VM ? OF_VM : OF_CONTAINER)
-                        .stream()
-                                .filter(rule -> setting.matches(rule.settings()))
-                                .map(GuestRule::parts)
-                                .findFirst()
-                                .orElse(ANY_PART);
+                rules.stream()
+                        .filter(rule -> setting.matches(rule.settings()))
+                        .findFirst()
+                        .orElse(rules.getLast())
+                        .parts();
         return new UndoNeed(
                 setting,
                 "/vms/" + guest.name(),
@@ -77,26 +81,27 @@ public record UndoNeed(String setting, String path, boolean orBelow, List<String
             case USER -> onOrBelow(GROUPS, USER_MODIFY);
             case TOKEN -> user.owns(name) ? Optional.empty() : onOrBelow(GROUPS, USER_MODIFY);
             case GROUP -> onOrBelow(GROUPS, USER_MODIFY, "Group.Allocate");
-            case DATACENTER, NODE, CLUSTER_FIREWALL, JOB -> on("/", SYS_MODIFY);
+            case DATACENTER, NODE, CLUSTER_FIREWALL, JOB, MULTIPATH -> on("/", SYS_MODIFY);
             case NODE_FIREWALL -> on("/nodes/" + name, SYS_MODIFY);
             case GUEST_FIREWALL -> on("/vms/" + name, "VM.Config.Network");
             case HA_RESOURCE, HA_RULE -> on("/", "Sys.Console");
             case STORAGE -> on("/storage", "Datastore.Allocate");
             case ZONE -> on("/sdn/zones/" + name, "SDN.Allocate");
-            case VNET -> onOrBelow("/sdn", "SDN.Allocate");
+            case VNET, SUBNET, VNET_FIREWALL -> onOrBelow("/sdn", "SDN.Allocate");
             case PCI_MAPPING, USB_MAPPING, DIRECTORY_MAPPING ->
                     onOrBelow("/mapping", "Mapping.Modify");
             default -> Optional.empty();
         };
     }
 
-    /** Who may create a guest, storage or pool may also grant some roles on it. */
-    private static UndoNeed toGrantOn(String path) {
+    /** Who may create a guest, storage, pool or object of SDN may also grant some roles on it. */
+    static UndoNeed toGrantOn(String path) {
         Stream<String> ofOwner =
                 switch (path.replaceFirst("^/([a-z]+)/.+", "$1")) {
                     case "vms" -> Stream.of("VM.Allocate");
                     case "storage" -> Stream.of("Datastore.Allocate");
                     case "pool" -> Stream.of("Pool.Allocate");
+                    case "sdn" -> Stream.of("SDN.Allocate");
                     default -> Stream.empty();
                 };
         return new UndoNeed(

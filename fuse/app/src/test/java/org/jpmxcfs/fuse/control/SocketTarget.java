@@ -29,8 +29,7 @@ public final class SocketTarget implements FuzzTarget {
     }
 
     private static List<Request<?>> examples() {
-        TabUser user =
-                new TabUser("ann@pve", Map.of("/vms/100", Set.of("VM.Audit")), Set.of(), Set.of());
+        TabUser user = new TabUser("ann@pve", Map.of("/vms/100", Set.of("VM.Audit")), Set.of());
         Map<String, String> addresses = Map.of("node2", "192.0.2.2");
         return List.of(
                 new Request.Status(),

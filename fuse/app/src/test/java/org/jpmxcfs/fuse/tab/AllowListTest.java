@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.Event;
@@ -149,16 +148,6 @@ class AllowListTest {
             throws IOException {
         assertEquals(1, allowed(user("c@pve", enough)).objectsOf(change(name)).size());
         assertEquals(List.of(), allowed(user("c@pve", tooLittle)).objectsOf(change(name)));
-    }
-
-    @Test
-    void shouldHideAGuestThatProxmoxRefusesEvenFromAnAuditorOfAll() throws IOException {
-        TabUser refused = new TabUser("c@pve", AUDITOR.privileges(), Set.of(), Set.of(101L));
-
-        assertEquals(1, allowed(AUDITOR).objectsOf(change("db")).size());
-        assertEquals(List.of(), allowed(refused).objectsOf(change("db")));
-        assertTrue(refused.auditsGuest(100));
-        assertFalse(refused.auditsGuest(101));
     }
 
     @ParameterizedTest

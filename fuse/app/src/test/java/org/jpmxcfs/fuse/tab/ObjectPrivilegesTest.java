@@ -36,6 +36,8 @@ class ObjectPrivilegesTest {
             PERMISSION /nodes/n u@pve     | /access=Sys.Audit /nodes/n=Permissions.Modify
             PERMISSION /pool/p u@pve      | /access=Sys.Audit /pool/p=Permissions.Modify,Pool.Allocate
             PERMISSION /storage/s u@pve   | /access=Sys.Audit /storage/s=Permissions.Modify,Datastore.Allocate
+            PERMISSION /sdn/zones/z u@pve | /access=Sys.Audit /sdn/zones/z=Permissions.Modify,SDN.Allocate
+            PERMISSION /sdn u@pve         | /access=Sys.Audit /sdn=Permissions.Modify
             POOL p                        | /pool/p=Pool.Audit
             STORAGE s                     | /storage/s=Datastore.Audit,Datastore.AllocateSpace,Datastore.Allocate
             REALM r                       | /access/realm=Sys.Audit,Realm.Allocate
@@ -43,10 +45,11 @@ class ObjectPrivilegesTest {
             SDN_CONTROLLER c              | /sdn/controllers/c=SDN.Audit,SDN.Allocate
             IPAM i                        | /sdn/ipams/i=SDN.Audit,SDN.Allocate
             SDN_DNS d                     | /sdn/dns/d=SDN.Audit,SDN.Allocate
-            NOTIFICATION t                | /mapping/notifications=Mapping.Audit
+            NOTIFICATION t                | /mapping/notifications=Mapping.Audit,Mapping.Modify
             PCI_MAPPING m                 | /mapping/pci/m=Mapping.Audit,Mapping.Use,Mapping.Modify
             USB_MAPPING m                 | /mapping/usb/m=Mapping.Audit,Mapping.Use,Mapping.Modify
             DIRECTORY_MAPPING m           | /mapping/dir/m=Mapping.Audit,Mapping.Use,Mapping.Modify
+            CPU_MODEL m                   | /mapping/cpu/m=Mapping.Audit,Mapping.Use,Mapping.Modify
             FABRIC f                      |
             SECTION s                     |
             FILE f                        |
@@ -80,8 +83,7 @@ class ObjectPrivilegesTest {
             for (String path : paths) {
                 for (String privilege : privileges) {
                     if (mayRead(
-                            new TabUser(
-                                    "c@pve", Map.of(path, Set.of(privilege)), Set.of(), Set.of()),
+                            new TabUser("c@pve", Map.of(path, Set.of(privilege)), Set.of()),
                             rule.getKey())) {
                         enough.add(path + "=" + privilege);
                     }
@@ -93,7 +95,7 @@ class ObjectPrivilegesTest {
 
     @Test
     void shouldShowTheUsersThatProxmoxListsWithTheirTokens() throws IOException {
-        TabUser carol = new TabUser("c@pve", Map.of(), Set.of("u@pve"), Set.of());
+        TabUser carol = new TabUser("c@pve", Map.of(), Set.of("u@pve"));
 
         assertTrue(mayRead(carol, new ObjectKey(ObjectKind.TOKEN, "u@pve!t")));
         assertFalse(mayRead(carol, new ObjectKey(ObjectKind.TOKEN, "u@pve2!t")));

@@ -41,7 +41,11 @@ class ProxmoxVerdictsTest {
     /** The users whom Proxmox's cluster log would tell the author. */
     private static final Set<String> LOG_READERS = Set.of(AUTHOR, "group@pve");
 
-    /** Proxmox shows this user a permission on a guest, which may be that of an earlier guest. */
+    /** Unlike 9.2, 9.3 lets these auditors read the container 200, without its variables. */
+    private static final Set<String> READERS_OF_200 =
+            Set.of("auditor@pve", "auditor@pve!same", "except@pve");
+
+    /** The recording has only VM.Audit of each guest, and this user has VM.Allocate on one, too. */
     private static final Map<String, Set<String>> STRICTER =
             Map.of("pool@pve", Set.of("permission /vms/100 guest@pve"));
 
@@ -52,6 +56,13 @@ class ProxmoxVerdictsTest {
      * @param readable the objects that Proxmox's own routes gave that user
      */
     record Verdict(TabUser user, Set<String> readable) {
+        Verdict {
+            readable = new TreeSet<>(readable);
+            if (READERS_OF_200.contains(user.name())) {
+                readable.add("ct 200");
+            }
+        }
+
         Set<String> expected() {
             Set<String> expected = new TreeSet<>(readable);
             expected.removeAll(STRICTER.getOrDefault(user.name(), Set.of()));

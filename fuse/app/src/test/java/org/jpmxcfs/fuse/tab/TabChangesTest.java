@@ -321,7 +321,7 @@ class TabChangesTest {
     @Test
     void shouldTellAChangedPasswordOnlyToWhoReadsTheLogAndTheUser() throws IOException {
         history.save("a@pve", "priv/shadow.cfg", "ann:SECRET:\nbob:SECRET:\n");
-        TabUser ofAnn = new TabUser("c@pve", ADMIN.privileges(), Set.of("ann@pve"), Set.of());
+        TabUser ofAnn = new TabUser("c@pve", ADMIN.privileges(), Set.of("ann@pve"));
 
         assertEquals(
                 List.of("user ann@pve: password set"),

@@ -299,6 +299,9 @@ class TabReadingTest {
                     """
                     WEB $ cores: 1 $ cores: 2~memory: 8 $ cores /vms/100 [VM.Config.CPU]; memory /vms/100 [VM.Config.Memory]
                     WEB $ cores: 1 $ cores: 1~ide2: none,media=cdrom $ ide2 /vms/100 [VM.Config.Disk, VM.Config.CDROM]
+                    WEB $ ciuser: a $ ciuser: b~nameserver: ::1 $ ciuser /vms/100 [VM.Config.Cloudinit]; nameserver /vms/100 [VM.Config.Cloudinit, VM.Config.Network]
+                    nodes/node1/lxc/200.conf $ tty: 1 $ tty: 2 $ tty /vms/200 [VM.Config.Options]
+                    user.cfg $ '' $ acl:1:/sdn/zones/z:b@pve:PVESDNUser: $ /sdn/zones/z [Permissions.Modify, SDN.Allocate]
                     user.cfg $ '' $ acl:1:/pool/p:b@pve:PVEAuditor: $ /pool/p [Permissions.Modify, Pool.Allocate]
                     user.cfg $ pool:p::1::~pool:q:::: $ pool:p::::~pool:q::1:: $ /pool/p [Pool.Allocate]; /pool/q [Pool.Allocate]
                     firewall/100.fw $ [RULES] $ [RULES]~IN DROP $ /vms/100 [VM.Config.Network]

@@ -62,10 +62,10 @@ class TabRoutesTest {
 
     @ParameterizedTest
     @CsvSource({"guest_changes", "blame", "undo"})
-    void shouldRefuseAContainerWithAnEnvironmentAsProxmoxDoes(String route) {
+    void shouldLeaveTheVerdictOnAContainerToTheDaemon(String route) {
         assertEquals(
-                "403 Permission check failed (/vms/200, VM.Config.Options)\n",
-                run("pvedaemon", "call", route, "vmid=200", "change=1").out());
+                run("pvedaemon", "call", route, "vmid=100", "change=1"),
+                run("pvedaemon", "call", route, "vmid=200", "change=1"));
     }
 
     @ParameterizedTest
@@ -76,15 +76,7 @@ class TabRoutesTest {
                 run("pvedaemon", "call", route, "vmid=999", "change=1").out());
     }
 
-    @ParameterizedTest
-    @CsvSource({"guest_changes", "blame", "undo"})
-    void shouldTreatAnEmptyConfigurationLikeAnyOther(String route) {
-        assertEquals(
-                run("pvedaemon", "call", route, "vmid=100", "change=1"),
-                run("pvedaemon", "call", route, "vmid=101", "change=1"));
-    }
-
-    /** The stand-ins let carol audit the guest 100 and the storage nas. */
+    /** The stand-ins let carol audit the guest 100 and the storage nas, and allocate 200. */
     @Test
     void shouldTellTheDaemonNoMoreThanTheUserMayRead() throws IOException {
         // given
@@ -115,11 +107,12 @@ class TabRoutesTest {
                         Map.of(
                                 "/vms/100",
                                 Set.of("VM.Audit"),
+                                "/vms/200",
+                                Set.of("VM.Allocate"),
                                 "/storage/nas",
                                 Set.of("Datastore.Audit")),
-                        Set.of("carol@pve"),
-                        Set.of(200L)),
-                new TabUser(user.name(), granted, user.users(), user.refusedGuests()));
+                        Set.of("carol@pve")),
+                new TabUser(user.name(), granted, user.users()));
         assertTrue(user.privileges().keySet().containsAll(List.of("/vms/101", "/storage/nas/*")));
         assertEquals(
                 PosixFilePermissions.fromString("rw-------"),

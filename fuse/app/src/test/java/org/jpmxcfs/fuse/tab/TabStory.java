@@ -33,7 +33,7 @@ record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
             String[] parts = entry.split("=", 2);
             byPath.put(parts[0], Set.copyOf(List.of(parts[1].split(",", -1))));
         }
-        return new TabUser(name, byPath, Set.of(), Set.of());
+        return new TabUser(name, byPath, Set.of());
     }
 
     static TabQuery ofGuest(long id) {

@@ -220,7 +220,6 @@ class OneHistoryIT {
                 new TabUser(
                         "root@pam",
                         Map.of("/", privileges, "/vms/0", privileges, "/vms/103", privileges),
-                        Set.of(),
                         Set.of());
         TabChanges page =
                 daemon.askAsTab(

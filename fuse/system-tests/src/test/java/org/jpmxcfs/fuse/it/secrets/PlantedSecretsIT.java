@@ -344,7 +344,7 @@ class PlantedSecretsIT {
         Map<String, Set<String>> paths = new HashMap<>(Map.of("/", all, "/*", all));
         Stream.of("/vms/0", "/vms/100", "/vms/101", "/vms/102", "/vms/103", "/nodes/node1")
                 .forEach(path -> paths.put(path, all));
-        TabUser root = new TabUser("root@pam", paths, Set.of(), Set.of());
+        TabUser root = new TabUser("root@pam", paths, Set.of());
         TabQuery everything =
                 new TabQuery(0, "", "", "", 0, 0, 0, false, 200, "", List.of(), false);
         Map<Request<?>, String> controls =
